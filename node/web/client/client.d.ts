@@ -197,6 +197,11 @@ export interface VerifiedDraw extends Omit<VerifiedBlock, "hash"> {
   seed: string;
   participants: Participant[];
   order: Place<Participant>[];
+  /**
+   * The node has only backfilled this block of a network with guests. The seed and the certificate are verified, but
+   * participants and order are empty.
+   */
+  participantsUnknown?: boolean;
 }
 
 /** Connects to one node, within 30 s by default. The signal closes the connection, also later. */

@@ -338,7 +338,7 @@ export class Client {
    */
   async verifyDraw(height) {
     const { header, set, stake, skippedSets } = await this.verifyBlock(height);
-    const { seed, participants } = await this.call("draw", { height, limit: 1 });
+    const { seed, participants, participantsUnknown } = await this.call("draw", { height, limit: 1 });
 
     const proposer = set.find((v) => v.key === header.proposer);
     check(proposer, `block ${height} was proposed by no validator`);
@@ -346,6 +346,11 @@ export class Client {
       verifyProof(proposer.vrfKey, seed, height, header.proof);
     } catch {
       throw new VerificationError(`the node names a false seed for height ${height}`);
+    }
+
+    // Without guests, the participants are the validators, so a node cannot evade the checks.
+    if (participantsUnknown && (await this.genesis()).genesis.params.guests) {
+      return { header, set, stake, skippedSets, seed, participants: [], order: [], participantsUnknown };
     }
 
     const eligible = set.filter((v) => v.drawFrom <= height);

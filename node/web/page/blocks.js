@@ -4,6 +4,7 @@ import { Activity } from "./activity.js";
 import { CursorPager, Heading, pageSize } from "./layout.js";
 import { second, since, status } from "./live.js";
 import { guestName } from "./names.js";
+import { blockGap } from "./search.js";
 import { duration, number, short, t } from "./text.js";
 import { Card, Participant, Pending, Table, html, useNode } from "./ui.js";
 
@@ -38,10 +39,10 @@ export function Blocks() {
 
   // One block more than a page is the cursor of the next.
   const args = { height, empty, limit: pageSize + 1 };
-  const { data, error } = useNode((client) => client.call("winners", args), height ?? second.value, empty);
+  const oldest = status.value?.oldest ?? 1;
+  const { data, error } = useNode((client) => client.call("winners", args), height ?? second.value, empty, oldest);
   const list = data?.winners.slice(0, pageSize) ?? [];
   const next = data?.winners[pageSize]?.height;
-  const oldest = status.value?.oldest ?? 1;
 
   return html`
     <${Heading} title=${t("blocks")} />
@@ -51,7 +52,7 @@ export function Blocks() {
       </label>
       ${!data && html`<${Pending} error=${error} />`}
       ${data && (list.length ? html`<${BlockTable} list=${list} />` : html`<p>${t("noSuchBlocks")}</p>`)}
-      ${!next && oldest > 1 && html`<p>${t("prunedBelow", { height: number(oldest) })}</p>`}
+      ${!next && status.value && oldest > 1 && html`<p>${blockGap(status.value)}</p>`}
       <${CursorPager} cursors=${cursors} next=${next} onChange=${setCursors} />
     <//><${Activity} /></div>`;
 }

@@ -3,7 +3,7 @@ import { SkippedSets, blockFacts } from "./block.js";
 import { Heading, Neighbors, blockLink } from "./layout.js";
 import { guestName } from "./names.js";
 import { clean, number, percent, t } from "./text.js";
-import { Card, Chart, Copy, Pending, StakeBar, Verdict, Who, html, useNode } from "./ui.js";
+import { Card, Chart, Copy, Participant, Pending, StakeBar, Verdict, Who, html, useNode } from "./ui.js";
 import { WhatIf } from "./whatif.js";
 
 /** @import { Client } from "./client.js" */
@@ -22,6 +22,8 @@ export function Draw({ id }) {
       <${Heading} title=${t("draw")} facts=${[blockLink(height)]}>${neighbors}<//>
       <${Pending} error=${error} />`;
   }
+
+  if (data.participantsUnknown) return html`<${UnknownParticipants} ...${data}>${neighbors}<//>`;
 
   const { header, participants, order, stake } = data;
   const names = Object.fromEntries(participants.map((p) => [p.key, p.host ? guestName(p.key) : clean(p.name)]));
@@ -48,6 +50,32 @@ export function Draw({ id }) {
 }
 
 /**
+ * A backfilled draw with guests cannot be repeated.
+ * @param {VerifiedDraw & {children: unknown}} props
+ */
+function UnknownParticipants({ header, set, seed, stake, skippedSets, children }) {
+  const { height, winner, proposer } = header;
+  const isGuest = winner !== proposer;
+  const name = isGuest ? guestName(winner) : clean(set.find((v) => v.key === winner)?.name ?? "");
+
+  return html`
+    <${Heading} title=${t("wonBy", { name, height: number(height) })}
+      facts=${[blockLink(height), ...blockFacts(header)]}>${children}<//>
+    <div class="halves">
+      <${Card} title=${t("seed")} lead=${seedOrigin(height)}><p><${Copy} text=${seed} /></p><//>
+      <${Card} title=${t("winner")}>
+        <p><${Participant} id=${winner} name=${name} guest=${isGuest} /></p>
+        <${Verdict} good>${t("signedBy", { share: percent(stake.signed / stake.total, 0) })}<//>
+        ${skippedSets && html`<${SkippedSets} />`}
+        <p class="verdict caution"><span aria-hidden="true">!</span> ${t("participantsUnknown")}</p>
+      <//>
+    </div>`;
+}
+
+/** @param {number} height */
+const seedOrigin = (height) => (height > 1 ? t("seedLead", { height: number(height - 1) }) : t("seedGenesis"));
+
+/**
  * Returns the participants of a round, each with the first and the last number that falls on it.
  * @param {Place} place
  */
@@ -68,12 +96,11 @@ const Step = ({ n, title, lead, children }) => html`
 /** @param {{height: number, seed: string, place: Place, name: string}} props */
 function Steps({ height, seed, place, name }) {
   const [{ from, to, weight }] = ranges(place).filter((p) => p.key === place.key);
-  const origin = height > 1 ? t("seedLead", { height: number(height - 1) }) : t("seedGenesis");
   const share = t("of", { value: number(weight), total: number(place.total) });
 
   return html`
     <div class="three">
-      <${Step} n="1" title=${t("seed")} lead=${origin}><p><${Copy} text=${seed} /></p><//>
+      <${Step} n="1" title=${t("seed")} lead=${seedOrigin(height)}><p><${Copy} text=${seed} /></p><//>
       <${Step} n="2" title=${t("sample", { last: number(place.total - 1n) })} lead=${t("sampleLead")}>
         <p class="big">${number(place.number)}</p>
       <//>

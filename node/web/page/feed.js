@@ -1,8 +1,8 @@
 // Events as a banner and as a list.
 import { Heading, blockLink } from "./layout.js";
-import { since, stale, status } from "./live.js";
+import { penaltiesFrom, since, stale, status } from "./live.js";
 import { ConnectionNotice } from "./notice.js";
-import { duration, t } from "./text.js";
+import { duration, number, t } from "./text.js";
 import { activeIncidents, incidents } from "./timeline.js";
 import { Card, explain, html } from "./ui.js";
 
@@ -46,8 +46,13 @@ export function Banners({ view }) {
     ${!first && html`<${ConnectionNotice} />`}`;
 }
 
+function eventsLead() {
+  if (penaltiesFrom.value > 1) return t("eventsUnknown", { height: number(penaltiesFrom.value) });
+  return !incidents.value.length && t("noEvents");
+}
+
 export const EventsView = () => html`
-  <${Heading} title=${t("whatHappened")} lead=${!incidents.value.length && t("noEvents")} />
+  <${Heading} title=${t("whatHappened")} lead=${eventsLead()} />
   <${Feed} />`;
 
 /** @param {Incident} incident */

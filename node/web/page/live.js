@@ -25,6 +25,8 @@ export const fairness = signal(/** @type {Fairness | null} */ (null));
 export const staking = signal(/** @type {Staking | null} */ (null));
 /** The newest slashes, jail terms, returns and bans, the newest first. */
 export const penalties = signal(/** @type {ChainEvent[]} */ ([]));
+/** The oldest height that the penalties cover. */
+export const penaltiesFrom = signal(1);
 /** @type {Map<string, {height: number, at: number}>} When each validator was last online, by key. */
 export const lastSeen = new Map();
 export const pool = signal({ records: 0, bytes: 0 });
@@ -157,6 +159,7 @@ async function load(client) {
 
     staking.value = bonds ?? null;
     penalties.value = page?.events ?? [];
+    penaltiesFrom.value = page?.index.from ?? 1;
     status.value = { ...s, network: clean(s.network), name: clean(s.name), version: clean(s.version) };
     validators.value = v.validators.map((x) => ({ ...x, name: clean(x.name) }));
     fairness.value = f;

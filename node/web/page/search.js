@@ -2,6 +2,7 @@
 import { useEffect } from "./vendor.js";
 import { isLabel } from "./accounts.js";
 import { RejectedError, isAccount, isKeyed, parseAccount } from "./client.js";
+import { isFetching } from "./failover.js";
 import { Heading } from "./layout.js";
 import { blocks, node } from "./live.js";
 import { guestName } from "./names.js";
@@ -93,13 +94,21 @@ async function findId(client, id) {
  * @param {Status} status
  * @param {string} text
  */
-function doubtOf({ ready, oldest, index }, text) {
+function doubtOf(status, text) {
+  const { ready, oldest, index } = status;
   const height = heightOf(text);
 
   if (!ready) return t("searchBehind");
-  if (height && height < oldest) return t("prunedBelow", { height: number(oldest) });
+  if (height && height < oldest) return blockGap(status);
   return isAccount(text) ? indexGap(index) : "";
 }
+
+/**
+ * Says why the node lacks the blocks below its oldest one.
+ * @param {Status} status
+ */
+export const blockGap = ({ oldest, backfill }) =>
+  t(backfill?.active ? "fetchingBelow" : "prunedBelow", { height: number(oldest) });
 
 /**
  * Says which blocks the index lacks, or returns "".
@@ -117,7 +126,8 @@ async function search(client, text) {
   const matches = await findNames(client, text);
   const height = heightOf(text);
 
-  if (height && height >= status.oldest && height <= status.height) matches.push({ view: "block", id: height });
+  const isBlock = height && height <= status.height && (height >= status.oldest || isFetching(status, height));
+  if (isBlock) matches.push({ view: "block", id: height });
   if (!matches.length && isAccount(text)) matches.push(...(await findId(client, text)));
 
   return { matches, status };
