@@ -1,0 +1,54 @@
+package cluster
+
+import (
+	"testing"
+
+	"github.com/posnet/posnet/internal/cli/usage"
+)
+
+// backfilling returns a chain of 5000 blocks on which only dave has those from 4001 to 4200. Each event sets the oldest
+// block of a node at a second.
+func backfilling(state string, events ...oldestBlockAt) func(*memoryCluster) {
+	return func(m *memoryCluster) {
+		m.network.Spec.Disruption.AllowDestructiveTests = true
+		m.network.Spec.Storage.KeepBlocks = new(int64(1000))
+		m.network.Status.Height = 5000
+		for name := range m.pods {
+			v := m.validator(name)
+			v.Height, v.OldestBlock, v.Backfill = 5000, 4201, state
+		}
+		m.validator("dave").OldestBlock = 4001
+
+		for _, e := range events {
+			m.events[e.second] = func() { m.validator(e.node).OldestBlock = e.block }
+		}
+	}
+}
+
+type oldestBlockAt struct {
+	second int
+	node   string
+	block  int64
+}
+
+func TestCommandsKeepTheLastCopy(t *testing.T) {
+	const replace, wipe, blocks = "replace net dave", "fault wipe dave", "blocks 4001 to 4200"
+	patch := []string{"0s patch"}
+	stalled := backfilling("Active")
+	fetching := func(deleted int) func(*memoryCluster) {
+		return backfilling("Active",
+			oldestBlockAt{20, "alice", 4001}, oldestBlockAt{deleted + 1, "dave", 5001}, oldestBlockAt{40, "dave", 4001})
+	}
+
+	checkCommands(t, map[string]commandCase{
+		"replace waits before and after": {args: replace, prepare: fetching(20), seconds: 40, text: blocks, writes: deletions("20s", "dave")},
+		"wipe does, too": {
+			args: wipe + " --yes", prepare: fetching(21), seconds: 40, text: "restored", writes: append(patch, deletions("21s", "dave")...),
+		},
+		"replace stops": {args: replace, prepare: stalled, code: usage.ExitFailed, seconds: 61, text: "--accept-risk"},
+		"wipe stops":    {args: wipe, prepare: stalled, code: usage.ExitFailed, seconds: 60, text: "--yes", writes: patch},
+		"older nodes": {
+			args: replace, prepare: backfilling(""), seconds: 2, text: "loses " + blocks, writes: deletions("1s", "dave"),
+		},
+	})
+}
