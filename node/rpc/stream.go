@@ -176,7 +176,12 @@ func (s *stream) encodeRecords(ctx context.Context, height uint64) ([]byte, erro
 		return nil, nil
 	}
 
-	return encodeEvent(message.Event{Topic: s.topic, Records: &message.BlockRecords{Height: height, Records: records}})
+	hash, err := s.blockHash(ctx, height)
+	if err != nil {
+		return nil, err
+	}
+
+	return encodeEvent(message.Event{Topic: s.topic, Records: &message.BlockRecords{Height: height, Records: records, Hash: hash}})
 }
 
 func (s *stream) encodeEvents(ctx context.Context, height uint64) ([]byte, error) {
@@ -187,7 +192,21 @@ func (s *stream) encodeEvents(ctx context.Context, height uint64) ([]byte, error
 		return nil, err
 	}
 
+	if frame.Hash, err = s.blockHash(ctx, height); err != nil {
+		return nil, err
+	}
+
 	return encodeEvent(message.Event{Topic: s.topic, Events: frame})
+}
+
+// blockHash reads the summary of a block, which costs the same for a block of any size.
+func (s *stream) blockHash(ctx context.Context, height uint64) (types.Hash, error) {
+	winners, err := s.conn.server.backend.Winners(ctx, height, 1)
+	if err != nil || len(winners) == 0 {
+		return types.Hash{}, err
+	}
+
+	return winners[0].Hash, nil
 }
 
 // maySkip reports whether the subscriber needs no position for a block in which nothing matches.

@@ -84,7 +84,7 @@ func TestStreamReportsPositionWithoutMatches(t *testing.T) {
 	s.subscribe(`"topics":["records"],"from":1,"account":%q`, seededKey(9).Public())
 
 	for _, height := range []int{100, 200, 250} {
-		want := fmt.Sprintf(`{"topic":"records","records":{"height":%d,"records":[]}}`, height)
+		want := fmt.Sprintf(`{"topic":"records","records":{"height":%d,"records":[],"hash":"%s"}}`, height, f.blocks[height-1].Header.Hash())
 		if got := s.receive(); got != want {
 			t.Fatalf("got %s, want %s", got, want)
 		}

@@ -103,6 +103,8 @@ export interface BlockEvents {
   events: ChainEvent[];
   /** the next frame continues this block */
   more?: boolean;
+  /** Hash is that of the block. Nodes up to release 0.6.0 omit it. */
+  hash?: string;
 }
 
 /** BlockRecords is an event of the topic records. */
@@ -110,6 +112,8 @@ export interface BlockRecords {
   height: number;
   /** of this block, in order; empty if none matches */
   records: CommittedRecord[];
+  /** Hash is that of the block. Nodes up to release 0.6.0 omit it. */
+  hash?: string;
 }
 
 /** Something that a block did to a validator or a delegation. */
