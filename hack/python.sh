@@ -55,7 +55,7 @@ if [ "${PYTHON_LIBRARIES:-}" = oldest ]; then
   use_libraries python=3.9 websockets=15.0 cryptography=38.0 pytest=6.2
 elif [ "${PYTHON_LIBRARIES:-}" = newest ]; then
   use_libraries python=3.12 websockets=17.2 cryptography=50.0 pytest=9.1 numpy=2 freezegun=1.5 time-machine=3.2 \
-    pytest-asyncio=1.4 pytest-cov=7.1 pytest-randomly=3.15 pytest-timeout=2.4 pytest-xdist=3.8
+    pytest-asyncio=1.4 pytest-cov=7.1 pytest-randomly=3.15 pytest-socket=0.7 pytest-timeout=2.4 pytest-xdist=3.8
 elif [ "${PYTHON_LIBRARIES:-}" = newest-python ]; then
   use_libraries python=3.14 websockets=16.0 cryptography=50.0 pytest=9.1
 elif [ -n "${PYTHON_LIBRARIES:-}" ]; then

@@ -27,7 +27,8 @@ func (in installation) testLibraries(t *testing.T) {
 				suitetest.SkipMissing(t, strings.TrimSpace(string(out)))
 			}
 
-			report := in.pytest(t, env, in.testFile(environmentTests), in.testFile("test_addresses.py"), in.testFile("test_vectors.py"))
+			report := in.pytest(t, env, in.testFile(environmentTests), in.testFile("test_addresses.py"), in.testFile("test_vectors.py"),
+				in.testFile("test_other_tests.py"))
 			t.Log(report)
 
 			if set == "newest" && strings.Contains(report, " skipped") {

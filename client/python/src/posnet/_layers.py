@@ -18,6 +18,7 @@ from typing import Any
 from ._address import Address
 from ._errors import PosnetError
 from ._node import Node
+from ._writers import writes
 from .testing import Checkpoint, Network
 
 
@@ -76,6 +77,7 @@ class Layers:
 
         checkpoint, self._warnings = network._save()
         self._stack = [Layer(fixture, request, plan, checkpoint, is_reusable=True)]
+        self._unsaved: dict[Any, Any] = {}  # the requests of fixtures that rely on changes which no checkpoint has
         self._nodes = [Node(Address(url)) for url in network.urls]
         self._is_at_top = True  # _state is that of the last checkpoint
         self._state = self._read_state()
@@ -94,6 +96,15 @@ class Layers:
         actions = records, highest("poolSize"), highest("reverts"), len(statuses), has_faults, self.network._changes
 
         return State(highest("height"), actions)
+
+    def count_writes(self) -> int:
+        """Reveals most changes without a request: all that the Python client has made in this process."""
+        return writes[self.network.client.network_id]
+
+    def add_unsaved(self, fixture: Any, request: Any) -> None:
+        """Notes a fixture that must run again after the next restore."""
+        self._unsaved[fixture] = request
+        request.addfinalizer(lambda: self._unsaved.pop(fixture, None))
 
     def observe(self) -> None:
         earlier, self._state = self._state, self._read_state()
@@ -146,6 +157,8 @@ class Layers:
 
     def restore(self, plan: Plan) -> None:
         """Runs before the fixtures of a test. After a reset, it tears down prepared_network, too."""
+        _tear_down(self._unsaved)
+
         kept = self._count_kept(plan)
         while len(self._stack) > kept:
             self._is_at_top = False
@@ -184,3 +197,10 @@ class Layers:
         """Deletes the checkpoints, which would outlast the tests on an attached network."""
         while self._stack:
             self._pop()
+
+
+def _tear_down(requests: dict[Any, Any]) -> None:
+    """Ends the fixtures that are the keys, the newest first."""
+    while requests:
+        fixture, request = requests.popitem()
+        fixture.finish(request)

@@ -11,6 +11,7 @@ from ._errors import PosnetError, ResetError
 from ._node import Node
 from ._process_local import ProcessLocal
 from ._results import JSON
+from ._writers import admit_write
 
 # The condition guards the set, and what end_calls uses of its members.
 _changed = ProcessLocal(threading.Condition)
@@ -54,6 +55,7 @@ class Origin:
         """Surrounds a request that changes the chain. Each has a new connection, so a slow one could reach the next."""
         with _changed.get():
             self.check()
+            admit_write(self.node.network_id)
             self._is_writing = True
 
         try:

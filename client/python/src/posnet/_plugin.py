@@ -89,6 +89,11 @@ def _is_reverting(item: pytest.Item) -> bool:
     return "reverting_network" in getattr(item, "fixturenames", ())
 
 
+def _requests_network(request: object) -> bool:
+    """Reports whether the test of a request has asked for prepared_network so far, also with getfixturevalue."""
+    return "prepared_network" in getattr(request, "fixturenames", ())
+
+
 def pytest_collection_finish(session: pytest.Session) -> None:
     plugins = session.config.pluginmanager
     if any(map(_is_reverting, session.items)) and not plugins.has_plugin(_Isolation.NAME):
@@ -121,28 +126,39 @@ class _Isolation:
     @pytest.hookimpl(hookwrapper=True)
     def pytest_fixture_setup(self, fixturedef: Any, request: Any) -> Generator[None, Any, None]:
         outlasts_test = request.scope != "function"
-        if outlasts_test:
+        may_request = _requests_network(request)  # other tests can forbid or record sockets
+        earlier_writes = {layers: layers.count_writes() for layers in self.layers.values()}
+
+        if not outlasts_test:
+            self._mark_used()
+        elif may_request:
             for layers in self.layers.values():
                 layers.observe()
-        else:
-            self._mark_used()
 
         outcome = yield
         if outcome.excinfo:
             self._mark_used()
             return
 
-        # An old hook wrapper must not raise. reverting_network reports a network that cannot save.
-        for network, layers in list(self.layers.items()):
-            if outlasts_test and not network.is_closed and layers.observe_fixture(fixturedef, self._plan):
-                try:
-                    layers.push(fixturedef, request, self._plan)
-                except PosnetError:
-                    del self.layers[network]
+        for layers, writes in earlier_writes.items():
+            if not outlasts_test or layers.network.is_closed:
+                continue
+            if may_request:
+                self._record(layers, fixturedef, request)
+            elif layers.count_writes() != writes:
+                layers.add_unsaved(fixturedef, request)
 
         if fixturedef.argname == "prepared_network":
             with suppress(PosnetError):
                 self._add(outcome.get_result(), fixturedef, request)
+
+    def _record(self, layers: Layers, fixture: Any, request: Any) -> None:
+        """An old hook wrapper must not raise. reverting_network reports a network that cannot save."""
+        try:
+            if layers.observe_fixture(fixture, self._plan):
+                layers.push(fixture, request, self._plan)
+        except PosnetError:
+            self.layers.pop(layers.network, None)
 
     def _add(self, network: object, fixture: Any, request: Any) -> None:
         if isinstance(network, Network) and network not in self.layers:
@@ -152,16 +168,32 @@ class _Isolation:
 
 
 @pytest.hookimpl(hookwrapper=True)
-def pytest_runtest_makereport() -> Generator[None, Any, None]:
-    """Adds the logs of all running networks to the report of a failed test. It may have used any that tests share."""
-    report = (yield).get_result()
-    if not report.failed:
+def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
+    """Adds the logs of the networks that a failed test may have used. An error here would abort the whole run."""
+    outcome = yield
+    if outcome.excinfo or not outcome.get_result().failed:
         return
 
-    for network in [network for network in _open_networks if not network.is_attached]:
-        try:
-            logs = network.logs()
-        except (PosnetError, ValueError) as error:  # another thread can close it
-            logs = str(error)
+    for network in list(_open_networks):
+        if not network.is_attached and _may_have_used(item, network):
+            outcome.get_result().sections.append(("the last lines of the network's logs", _read_logs(network)))
 
-        report.sections.append(("the last lines of the network's logs", logs))
+
+def _may_have_used(item: pytest.Item, network: Network) -> bool:
+    """A test gets prepared_network from a fixture. It can get any other network in ways that pytest does not see."""
+    isolation = item.config.pluginmanager.get_plugin(_Isolation.NAME)
+    if not isolation or network not in isolation.layers:
+        return True
+
+    arguments = getattr(item, "funcargs", None) or {}
+    return _requests_network(getattr(item, "_request", None)) or any(value is network for value in arguments.values())
+
+
+def _read_logs(network: Network) -> str:
+    """The test's mocks are still in place, and can raise or return anything. Another thread can close the network."""
+    try:
+        return str(network.logs())
+    except KeyboardInterrupt:
+        raise
+    except BaseException as error:  # pytest.fail raises no Exception
+        return f"cannot read the logs: {error!r}"
