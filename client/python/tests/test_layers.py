@@ -110,3 +110,49 @@ def test_payment_stays(reverting_network, hidden_payment, run):
 def test_empty_blocks_repeat_no_unrelated_fixture(pytester):
     pytester.makepyfile(GROWING_CHAIN)
     pytester.runpytest_subprocess("-v", "-p", "no:randomly").assert_outcomes(passed=5)
+
+
+READERS = """
+import pytest
+from posnet.testing import Network
+
+runs = []
+
+@pytest.fixture(scope="session")
+def prepared_network():
+    with Network(sample="single") as network:
+        yield network
+
+def till(network): return network.client.balance("label:till")
+
+@pytest.fixture(scope="module")
+def sale(prepared_network): prepared_network.client.mint("label:till", 50)
+
+@pytest.fixture(scope="module")
+def tip(prepared_network): prepared_network.client.mint("label:till", 1)
+
+@pytest.fixture(scope="module")
+def opening(prepared_network): return till(prepared_network)
+
+@pytest.fixture(scope="module")
+def doubled(opening):
+    runs.append(opening)
+    return 2 * opening
+
+@pytest.fixture(scope="module")
+def closing(prepared_network): return till(prepared_network)
+
+def test_two_layers(reverting_network, tip, sale, doubled): assert doubled == 102
+def test_same_layers(reverting_network, tip, sale, doubled): assert runs == [51]
+def test_before_a_kept_layer(reverting_network, doubled, tip): assert (doubled, till(reverting_network)) == (0, 1)
+def test_no_layer(reverting_network, doubled): assert runs == [51, 0]
+
+def test_direct_payment(prepared_network): prepared_network.client.mint("label:till", 7)
+def test_direct_read(closing): assert closing == 7
+def test_after_the_revert(reverting_network, closing): assert closing == 0
+"""
+
+
+def test_a_reader_ends_with_what_it_saw(pytester):
+    pytester.makepyfile(READERS)
+    pytester.runpytest_subprocess("-v", "-p", "no:randomly").assert_outcomes(passed=7)

@@ -6,13 +6,16 @@ them. Their fixtures are torn down, so pytest runs them again if a test needs th
 
 For example, a module's fixture funds a customer, and later a session's fixture funds a shop. The next module must not
 see the customer. Going back also undoes the shop, so that fixture runs a second time.
+
+A fixture that requests the network and changes nothing is a reader. Its value, such as a balance, holds only as long as
+the layer that it saw, so it is torn down with that layer.
 """
 
 from __future__ import annotations
 
 import warnings
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 from ._address import Address
@@ -57,6 +60,7 @@ class Layer:
     plan: Plan  # of the test for which the fixture ran
     checkpoint: Checkpoint
     is_reusable: bool  # the fixture is not torn down, and the checkpoint has exactly its result
+    readers: dict[Any, Any] = field(default_factory=dict)  # the requests of the fixtures that saw this layer on top
 
 
 @dataclass
@@ -81,6 +85,7 @@ class Layers:
         self._nodes = [Node(Address(url)) for url in network.urls]
         self._is_at_top = True  # _state is that of the last checkpoint
         self._state = self._read_state()
+        self._saved_actions = self._state.actions  # as of the last save or revert
 
     def _read_state(self) -> State:
         statuses = []
@@ -103,27 +108,34 @@ class Layers:
 
     def add_unsaved(self, fixture: Any, request: Any) -> None:
         """Notes a fixture that must run again after the next restore."""
-        self._unsaved[fixture] = request
-        request.addfinalizer(lambda: self._unsaved.pop(fixture, None))
+        _track(self._unsaved, fixture, request)
 
     def observe(self) -> None:
         earlier, self._state = self._state, self._read_state()
         if self._state != earlier:
             self._is_at_top = False
 
-    def observe_fixture(self, fixture: Any, plan: Plan) -> bool:
-        """Reports whether a fixture that ran since the last observation has changed the network.
-
-        Empty blocks count only if it requests the network, because it may then have waited for them.
-        """
+    def add_fixture(self, fixture: Any, request: Any, plan: Plan) -> None:
+        """Finds out what a fixture has done since the last observation."""
+        self.add_unsaved(fixture, request)  # it stays there if a timeout ends this method
         earlier = self._state
         self.observe()
 
-        if self._depends(fixture, plan):
-            return self._state != earlier
-        return self._state.actions != earlier.actions
+        # Empty blocks count only if it requests the network, because it may then have waited for them.
+        depends = self._depends(fixture, plan)
+        has_changed = self._state != earlier if depends else self._state.actions != earlier.actions
+        has_seen_a_test = self.is_used and self._state.actions != self._saved_actions
 
-    def push(self, fixture: Any, request: Any, plan: Plan) -> None:
+        if has_changed:
+            self._push(fixture, request, plan)
+        elif depends and has_seen_a_test:
+            return
+        elif depends and self._stack:
+            _track(self._stack[-1].readers, fixture, request)
+
+        del self._unsaved[fixture]
+
+    def _push(self, fixture: Any, request: Any, plan: Plan) -> None:
         """Saves the result of a fixture. If that has faults or waiting records, the fixture runs for each test."""
         checkpoint, omissions = self.network._save()
         layer = Layer(fixture, request, plan, checkpoint, is_reusable=not self.is_used)
@@ -131,6 +143,7 @@ class Layers:
             layer.is_reusable = False
 
         self._stack.append(layer)
+        self._saved_actions = self._state.actions
         request.addfinalizer(lambda: setattr(layer, "is_reusable", False))
 
     def _depends(self, fixture: Any, plan: Plan) -> bool:
@@ -159,10 +172,14 @@ class Layers:
         """Runs before the fixtures of a test. After a reset, it tears down prepared_network, too."""
         _tear_down(self._unsaved)
 
-        kept = self._count_kept(plan)
-        while len(self._stack) > kept:
+        # A reader that has ended will run again, and can then precede a layer that seemed to fit.
+        while len(self._stack) > self._count_kept(plan):
             self._is_at_top = False
-            layer = self._pop()
+            layer = self._stack[-1]
+            layer.is_reusable = False  # a teardown can fail halfway
+
+            _tear_down(layer.readers)
+            self._pop()
             layer.fixture.finish(layer.request)
 
         if self._stack:
@@ -180,8 +197,10 @@ class Layers:
         """Goes back to the last layer, unless a test has deleted it."""
         checkpoint = self._stack[-1].checkpoint
         if self._exists(checkpoint):
+            self._is_at_top = False  # a timeout can end the revert
             self.network.revert(checkpoint)
             self._state = self._read_state()
+            self._saved_actions = self._state.actions
             self._is_at_top = True
 
     def _exists(self, checkpoint: Checkpoint) -> bool:
@@ -197,6 +216,12 @@ class Layers:
         """Deletes the checkpoints, which would outlast the tests on an attached network."""
         while self._stack:
             self._pop()
+
+
+def _track(requests: dict[Any, Any], fixture: Any, request: Any) -> None:
+    """Keeps a fixture in a dictionary until its teardown."""
+    requests[fixture] = request
+    request.addfinalizer(lambda: requests.pop(fixture, None))
 
 
 def _tear_down(requests: dict[Any, Any]) -> None:

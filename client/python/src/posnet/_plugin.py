@@ -155,8 +155,7 @@ class _Isolation:
     def _record(self, layers: Layers, fixture: Any, request: Any) -> None:
         """An old hook wrapper must not raise. reverting_network reports a network that cannot save."""
         try:
-            if layers.observe_fixture(fixture, self._plan):
-                layers.push(fixture, request, self._plan)
+            layers.add_fixture(fixture, request, self._plan)
         except PosnetError:
             self.layers.pop(layers.network, None)
 
