@@ -82,14 +82,16 @@ class Layers:
         checkpoint, self._warnings = network._save()
         self._stack = [Layer(fixture, request, plan, checkpoint, is_reusable=True)]
         self._unsaved: dict[Any, Any] = {}  # the requests of fixtures that rely on changes which no checkpoint has
-        self._nodes = [Node(Address(url)) for url in network.urls]
+        self._nodes: dict[str, Node] = {}  # by URL
         self._is_at_top = True  # _state is that of the last checkpoint
         self._state = self._read_state()
         self._saved_actions = self._state.actions  # as of the last save or revert
 
     def _read_state(self) -> State:
+        self._nodes = {url: self._nodes.get(url) or Node(Address(url)) for url in self.network.urls}
+
         statuses = []
-        for node in self._nodes:
+        for node in self._nodes.values():
             with suppress(PosnetError):  # it is stopped
                 statuses.append(node.request("status"))
 
@@ -198,7 +200,7 @@ class Layers:
         checkpoint = self._stack[-1].checkpoint
         if self._exists(checkpoint):
             self._is_at_top = False  # a timeout can end the revert
-            self.network.revert(checkpoint)
+            self.network._revert(checkpoint.name, warns=False)
             self._state = self._read_state()
             self._saved_actions = self._state.actions
             self._is_at_top = True

@@ -152,6 +152,11 @@ class HealthyNode(Node):
         super().__init__(addresses[0], network_id)
         self._addresses = addresses
 
+    def replace_addresses(self, addresses: Sequence[Address]) -> None:
+        """Follows a change of the network's nodes. The selected node stays, if it is among them."""
+        self._addresses = addresses
+        self.address = next((a for a in addresses if a.http_url == self.address.http_url), addresses[0])
+
     def status(self) -> JSON:
         with suppress(*TEMPORARY):
             status = super().status()

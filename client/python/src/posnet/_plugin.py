@@ -60,7 +60,7 @@ def reverting_network(prepared_network: Network, request: pytest.FixtureRequest)
         else:  # the collection has not seen this fixture, as with getfixturevalue
             before = network.checkpoint()
             yield network
-            network.revert(before)
+            network._revert(before.name, warns=False)
             network.delete_checkpoint(before)
 
 

@@ -19,15 +19,19 @@ from typing import Any
 from ._bundled import PERMISSION_HINT, WHEEL_HINT, find_bundled_program
 from ._clock import monotonic
 from ._errors import PosnetError
-from ._host import CommandHost, find_surrounding_up
+from ._host import INTERRUPT_TIMEOUT, CommandHost, find_surrounding_up
 from ._origin import Origin
 from ._results import JSON
+from ._warnings import warn_of_output
 
 # Seconds that posnet up gets to stop its validators before it is killed. They end with it.
 _STOP_TIMEOUT = 15
 
 # Seconds between two checks whether it has ended.
 _POLL_INTERVAL = 0.01
+
+# Seconds. A longer timeout, such as math.inf, would overflow in the system call.
+_MAX_TIMEOUT = 1_000_000
 
 _WINDOWS_COMMAND_TOO_LONG = 206
 
@@ -64,22 +68,43 @@ class Program:
     def checkpoints(self) -> set[str]:
         return self._host.checkpoints() if self._host else set()
 
-    def run(self, *args: str, origin: Origin | None = None) -> str:
-        """A long command ends early with its origin, if that leaves no request on its way to the network."""
+    def describe(self) -> JSON:
+        """Returns the current description of the network. It is empty with a program that hosts no commands."""
+        return self._host.describe() if self._host else {}
+
+    def select_node(self, url: str) -> None:
+        """Makes mine use the network of this node or fail, instead of using that of the working directory."""
+        self._env["POSNET_URL"] = url
+
+    def run(self, *args: str, origin: Origin | None = None, timeout: float | None = None, warns: bool = True) -> str:
+        """A long command ends early with its origin, if that leaves no request on its way to the network.
+
+        After `timeout` seconds, it interrupts any command, which then prints what it was waiting for.
+        """
         run = self._host.run if self._host and self.is_hosted(args[0]) else self._run_process
         is_interruptible = args[0] == "mine" or (args[0] == "set" and self.is_hosted("set"))
 
-        result = run(args, origin if is_interruptible else None)
+        if timeout is not None:
+            timeout = min(_MAX_TIMEOUT, max(_POLL_INTERVAL, timeout))
+
+        start = monotonic()
+        result = run(args, origin if is_interruptible else None, timeout)
+        if result.returncode and timeout is not None and monotonic() - start >= timeout:
+            message = f"posnet {args[0]} has not ended within the timeout of {timeout:g} s: {result.stderr.strip()}"
+            raise PosnetError("CommandFailed", message)
         if result.returncode:
             raise self._failure(args[0], result.stderr)
+
+        if warns:
+            warn_of_output(result.stderr)
         return result.stdout.strip()
 
-    def _run_process(self, args: Sequence[str], origin: Origin | None = None) -> CompletedProcess[str]:
+    def _run_process(self, args: Sequence[str], origin: Origin | None, timeout: float | None) -> CompletedProcess[str]:
         with self._spawn(list(args), stdin=DEVNULL, stderr=PIPE) as process:
             try:
                 if origin:
                     origin.on_end(process.kill)
-                output, messages = process.communicate()
+                output, messages = _communicate(process, timeout)
             finally:
                 process.kill()  # the test can be interrupted
 
@@ -102,6 +127,7 @@ class Program:
                 description = json.loads(line)
                 if "commands" in description:
                     self._host = CommandHost(Path(description["dir"]), description["commands"])
+                warn_of_output(log.read_text("utf-8", "replace"))
                 yield description
         finally:
             if process in _running:  # not in a forked child
@@ -139,7 +165,28 @@ class Program:
         if not has_words_of_user and any(sign in messages for sign in signs_of_age):
             messages = f"{self._path} is too old for {command}: {_INSTALL_HINT}"
 
-        return PosnetError("CommandFailed", f"posnet {command} failed: {messages.strip()}")
+        return PosnetError("CommandFailed", f"posnet {command} failed: {messages.strip()}{_advise(command, messages)}")
+
+
+def _advise(command: str, messages: str) -> str:
+    """Translates the advice to use a flag, which a test cannot pass."""
+    if command == "set" and "--reset" in messages:
+        return "; in a test, start a network with these settings in the option spec instead"
+    if command == "mine" and "--dir" in messages:
+        return "; in a test, set POSNET_DIR to the directory in which the network of POSNET_URLS runs"
+    return ""
+
+
+def _communicate(process: subprocess.Popen[str], timeout: float | None) -> tuple[str, str]:
+    with suppress(subprocess.TimeoutExpired):
+        return process.communicate(timeout=timeout)
+
+    process.terminate()
+    with suppress(subprocess.TimeoutExpired):
+        return process.communicate(timeout=INTERRUPT_TIMEOUT)
+
+    process.kill()
+    return process.communicate()
 
 
 def _read_line(process: subprocess.Popen[str], timeout: float) -> str:

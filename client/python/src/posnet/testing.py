@@ -9,7 +9,7 @@ import os
 import shutil
 import warnings
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
 from tempfile import mkdtemp
@@ -20,7 +20,7 @@ from ._accounts import Key
 from ._address import Address
 from ._arguments import DEFAULT_TIMEOUT, check_integer, check_text, check_timeout, excerpt
 from ._client import Client
-from ._errors import PosnetError
+from ._errors import TEMPORARY, PosnetError
 from ._node import HealthyNode, encode_json, retry
 from ._origin import Origin
 from ._program import Program
@@ -55,7 +55,8 @@ class Network:
 
     `sample` names a network of "posnet init", by default dev, and `spec` has settings on top of it. `manifest` (a text)
     and `files` replace both.
-    With `attach`, it uses the network in POSNET_URLS instead, if that is set. `timeout` limits the start, in seconds.
+    With `attach`, it uses the network in POSNET_URLS instead, if that is set.
+    `timeout` limits the start, and each call of set, fault, stop and start, in seconds.
     The default `program` is the posnet in the PATH, or else that of this package's platform wheel.
     """
 
@@ -89,6 +90,8 @@ class Network:
 
         self.is_attached = bool(attach and os.environ.get("POSNET_URLS"))
         self.is_closed = False
+        self._timeout = timeout
+        self._was_set = False  # so a revert or a reset can change the list of nodes
 
         # For the pytest plugin.
         self._changes = 0  # counts the commands that a status may not show
@@ -132,9 +135,18 @@ class Network:
         self._dev_accounts = _MAX_DEV_ACCOUNTS
 
     def _read_description(self, description: JSON) -> None:
-        self.urls = [node["url"] for node in description["nodes"]]
-        self.validators = [node["name"] for node in description["nodes"]]
+        self._read_nodes(description["nodes"])
         self._dev_accounts = description.get("devAccounts", 0)
+
+    def _read_nodes(self, nodes: list[JSON]) -> None:
+        self.urls = [node["url"] for node in nodes]
+        self.validators = [node["name"] for node in nodes]
+
+    def _update_nodes(self) -> None:
+        nodes = self._program.describe().get("nodes") if self._was_set else None
+        if nodes:  # a network that hibernates lists none
+            self._read_nodes(nodes)
+            self._node.replace_addresses(list(map(Address, self.urls)))
 
     def _connect(self, timeout: float) -> None:
         self._node = HealthyNode(list(map(Address, self.urls)))
@@ -158,6 +170,7 @@ class Network:
         """Makes blocks at once, and returns the height when all online nodes have them."""
         origin = Origin(self._node)
         blocks = check_integer("blocks", 1 if blocks is None else blocks)
+        self._check_network()
 
         with origin.writing():
             self._changes += 1
@@ -193,7 +206,16 @@ class Network:
 
     def set(self, spec: JSON | str) -> None:
         """Merges settings into the spec, such as "builder: {when: manual}", and waits until they are in effect."""
-        self._change("set", "--", _spec_text(spec))
+        text = _spec_text(spec)
+        self._was_set = True
+        try:
+            self._change("set", "--", text)
+        except PosnetError:
+            with suppress(PosnetError):  # after a timeout, the change continues
+                self._update_nodes()
+            raise
+
+        self._update_nodes()
 
     def stop(self, validator: str) -> None:
         """Kills a validator."""
@@ -211,6 +233,7 @@ class Network:
         self._control("reset")
         self._changes += 1
         self._checkpoints.clear()
+        self._update_nodes()
         self._connect(DEFAULT_TIMEOUT)
 
     @property
@@ -229,7 +252,7 @@ class Network:
         return saved
 
     def _save(self, *name: str) -> tuple[Checkpoint, list[str]]:
-        result = json.loads(self._control("checkpoint", "save", "-o", "json", "--", *name))
+        result = json.loads(self._control("checkpoint", "save", "-o", "json", "--", *name, warns=False))
         saved = Checkpoint(result["name"], result["height"])
         self._checkpoints[saved.name] = saved
 
@@ -246,11 +269,15 @@ class Network:
 
         The client continues, but its running loops and payments end as after a reset.
         """
-        name = _checkpoint_name(checkpoint)
+        self._revert(_checkpoint_name(checkpoint), warns=True)
+
+    def _revert(self, name: str, *, warns: bool) -> None:
+        """The plugin drops the warnings. They report an undone set or a halt, which the tests have asked for."""
         if name in self._program.checkpoints():  # otherwise the command fails, and the calls continue
             Origin.end_calls(self._node, "Reverted", "the network was reverted to a checkpoint")
 
-        self._control("revert", "--", name)
+        self._control("revert", "--", name, warns=warns)
+        self._update_nodes()
 
     def logs(self) -> str:
         """Returns the last lines of the nodes' logs."""
@@ -263,7 +290,7 @@ class Network:
         if not self._allows(args[0]):
             message = f"cannot run {args[0]}: the network in POSNET_URLS is not the test's own"
             if args[0] in ("checkpoint", "revert", "set"):
-                message += ": posnet test forbids it, and posnet up is too old before 0.6.0: check can_revert"
+                message += f": {_explain_no_revert()}"
             raise PosnetError("Attached", message)
 
         size = len("".join(args).encode())
@@ -273,29 +300,38 @@ class Network:
                 f"the limit is {_MAX_ARGUMENT_BYTES} bytes and {_MAX_ARGUMENTS} words"
             )
 
+    def _check_network(self) -> None:
+        """Fails if an attached network no longer has the id of the client. Another program can reset it."""
+        if self.is_attached and not self.is_closed:
+            with suppress(*TEMPORARY):  # the command reports an outage
+                self._node.status()
+            self._program.select_node(self._node.address.websocket_url)
+
     def _change(self, *args: str) -> str:
         """Runs a command whose effect a revert undoes. Then it fails, so that the rest of its thread does not run."""
         origin = Origin(self._node)
         self._check_command(*args)
+        self._check_network()
 
         with origin.writing():
             self._changes += 1
-            output = self._run(*args, origin=origin)
+            output = self._run(*args, origin=origin, timeout=self._timeout)
 
         origin.check()
         return output
 
-    def _control(self, *args: str) -> str:
+    def _control(self, *args: str, warns: bool = True) -> str:
         self._check_command(*args)
+        self._check_network()
 
         with Origin(self._node).writing():
-            return self._run(*args)
+            return self._run(*args, warns=warns)
 
-    def _run(self, *args: str, origin: Origin | None = None) -> str:
+    def _run(self, *args: str, origin: Origin | None = None, timeout: float | None = None, warns: bool = True) -> str:
         if self.is_closed:
             raise ValueError(f"cannot run {args[0]}: the network is closed")
 
-        return self._program.run(*args, origin=origin)
+        return self._program.run(*args, origin=origin, timeout=timeout, warns=warns)
 
     def close(self) -> None:
         """Stops the network and deletes its files, unless it is attached or another process has started it."""
@@ -315,6 +351,12 @@ class Network:
     def __repr__(self) -> str:
         state = "closed" if self.is_closed else f"at {self._node.address}"
         return f"<Network of {', '.join(self.validators) or 'POSNET_URLS'}, {state}>"
+
+
+def _explain_no_revert() -> str:
+    if "POSNET_TEST_DIR" in os.environ:
+        return "posnet test checks one continuous chain: skip this test unless can_revert is true"
+    return 'run the tests with "posnet up -- COMMAND" of 0.6.0 or later, or skip this test unless can_revert is true'
 
 
 def _check_path(name: str, value: str | Path) -> str:
