@@ -26,6 +26,7 @@ class Origin:
         self._reverts: int | None = None
         self._ending: tuple[str, str] | None = None  # the arguments of ResetError
         self._is_writing = False
+        self._thread = threading.get_ident()
         self._interrupt: Callable[[], object] | None = None
 
         with _changed.get():
@@ -86,4 +87,6 @@ class Origin:
                 if origin._interrupt:
                     origin._interrupt()
 
-            _changed.get().wait_for(lambda: not any(origin._is_writing for origin in running))
+            # A call of this thread is not writing, but a signal, as of pytest-timeout, can have left it marked so.
+            others = [origin for origin in running if origin._thread != threading.get_ident()]
+            _changed.get().wait_for(lambda: not any(origin._is_writing for origin in others))

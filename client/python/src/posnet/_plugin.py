@@ -2,20 +2,18 @@
 
 from __future__ import annotations
 
+import threading
 import warnings
 from collections.abc import Callable, Generator, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import suppress
 from typing import Any
-from weakref import WeakKeyDictionary
 
 import pytest
 
 from ._errors import PosnetError
 from ._layers import Layers, Plan
-from .testing import Checkpoint, Network, _open_networks
-
-# The names of the checkpoints that tests have saved, and that a variable still referred to at their end.
-_leftovers: WeakKeyDictionary[Network, set[str]] = WeakKeyDictionary()
+from ._turn import Turn
+from .testing import Network, _open_networks
 
 
 @pytest.fixture
@@ -39,50 +37,41 @@ def prepared_network() -> Iterator[Network]:
 
 
 @pytest.fixture
-def reverting_network(prepared_network: Network, request: pytest.FixtureRequest) -> Iterator[Network]:
+def reverting_network(prepared_network: Network, request: pytest.FixtureRequest) -> Network:
     """The prepared_network, with the changes of the test's own fixtures and no others. It goes back after the test."""
     network = prepared_network
     if not network.can_revert:
         warnings.warn(
             "the network of POSNET_URLS cannot revert, so tests see the changes of earlier ones", stacklevel=1
         )
-        yield network
-        return
+        return network
 
     isolation = request.config.pluginmanager.get_plugin(_Isolation.NAME)
     layers = isolation.layers.get(network) if isolation else None
 
-    with _deleting_checkpoints(network):
-        if layers:
-            layers.warn()
-            yield network
-            layers.revert()
-        else:  # the collection has not seen this fixture, as with getfixturevalue
-            before = network.checkpoint()
-            yield network
-            network._revert(before.name, warns=False)
-            network.delete_checkpoint(before)
+    if layers and _is_reverting(request.node):
+        turn = isolation.turn
+    else:  # the collection has not seen this fixture, as with getfixturevalue
+        turn = Turn(request.node)
+        request.addfinalizer(turn.end)
+
+    turn.begin(network, layers.revert if layers else _save_for_one_test(network))
+    turn.delete_later_checkpoints(network)
+    if layers:
+        layers.warn()
+
+    return network
 
 
-@contextmanager
-def _deleting_checkpoints(network: Network) -> Iterator[None]:
-    """Deletes the checkpoints of a test. One without a name stays while a variable refers to it, for a later test."""
-    named: set[str] = set()
-    unnamed = _leftovers.setdefault(network, set())
+def _save_for_one_test(network: Network) -> Callable[[], None]:
+    """Returns a function that goes back to the current state, once."""
+    before = network.checkpoint()
 
-    def note(saved: Checkpoint, is_named: bool) -> None:
-        (named if is_named else unnamed).add(saved.name)
+    def revert() -> None:
+        network._revert(before.name, warns=False)
+        network.delete_checkpoint(before)
 
-    network._on_checkpoint = note
-    try:
-        yield
-    finally:
-        network._on_checkpoint = None
-
-    unused = named | unnamed.difference(network._checkpoints)
-    unnamed -= unused
-    for name in unused & network._program.checkpoints():
-        network.delete_checkpoint(name)
+    return revert
 
 
 def _is_reverting(item: pytest.Item) -> bool:
@@ -107,14 +96,33 @@ class _Isolation:
 
     def __init__(self) -> None:
         self.layers: dict[Network, Layers] = {}
+        self.turn = Turn(None)
         self._plan = Plan(None)
+        self._item: pytest.Item | None = None  # the current test, if it takes a turn
+        self._is_end_scheduled = False
 
     def pytest_runtest_setup(self, item: pytest.Item) -> None:
         """Runs before pytest's own hook, which sets up the fixtures."""
+        self.turn = Turn(item)
         self._plan = Plan(item)
+        self._item = item if _is_reverting(item) else None
+        self._is_end_scheduled = False
+
         for layers in list(self.layers.values()):
-            if _is_reverting(item) and layers.fixture in self._plan.needs:
+            if self._item and layers.fixture in self._plan.needs:
                 layers.restore(self._plan)
+                self._begin_turn(layers)
+
+    def _begin_turn(self, layers: Layers) -> None:
+        """The turn begins before reverting_network, which does not run if an earlier fixture fails."""
+        if self.layers.get(layers.network) is layers:
+            self.turn.begin(layers.network, layers.revert)
+
+    def _schedule_end(self) -> None:
+        """Finalizers run in reverse order, so one that precedes the test's first fixture runs after all of them."""
+        if self._item and not self._is_end_scheduled:
+            self._is_end_scheduled = True
+            self._item.addfinalizer(self.turn.end)
 
     def pytest_runtest_call(self) -> None:
         self._mark_used()
@@ -125,6 +133,9 @@ class _Isolation:
 
     @pytest.hookimpl(hookwrapper=True)
     def pytest_fixture_setup(self, fixturedef: Any, request: Any) -> Generator[None, Any, None]:
+        self._schedule_end()
+        earlier_threads = set(threading.enumerate())
+
         outlasts_test = request.scope != "function"
         may_request = _requests_network(request)  # other tests can forbid or record sockets
         earlier_writes = {layers: layers.count_writes() for layers in self.layers.values()}
@@ -139,6 +150,9 @@ class _Isolation:
         if outcome.excinfo:
             self._mark_used()
             return
+
+        if outlasts_test:
+            self.turn.keep_threads(set(threading.enumerate()) - earlier_threads)
 
         for layers, writes in earlier_writes.items():
             if not outlasts_test or layers.network.is_closed:
@@ -164,6 +178,12 @@ class _Isolation:
             self.layers[network] = Layers(network, fixture, request, self._plan)
             request.addfinalizer(self.layers[network].close)
             request.addfinalizer(lambda: self.layers.pop(network, None))
+
+            if self._item:
+                self._begin_turn(self.layers[network])
+
+        if request.scope == "function":  # the network may close before the test's other fixtures end
+            request.addfinalizer(self.turn.end)
 
 
 @pytest.hookimpl(hookwrapper=True)

@@ -25,6 +25,7 @@ from ._node import HealthyNode, encode_json, retry
 from ._origin import Origin
 from ._program import Program
 from ._results import JSON, Event
+from ._writers import check_thread
 
 __all__ = ["Checkpoint", "Network"]
 
@@ -228,7 +229,7 @@ class Network:
     def reset(self) -> None:
         """Starts a new chain at the same URLs, and replaces the client."""
         self._check_command("reset")
-        Origin.end_calls(self._node, "Reset", "the network was reset")
+        self._end_calls("Reset", "the network was reset")
 
         self._control("reset")
         self._changes += 1
@@ -274,10 +275,14 @@ class Network:
     def _revert(self, name: str, *, warns: bool) -> None:
         """The plugin drops the warnings. They report an undone set or a halt, which the tests have asked for."""
         if name in self._program.checkpoints():  # otherwise the command fails, and the calls continue
-            Origin.end_calls(self._node, "Reverted", "the network was reverted to a checkpoint")
+            self._end_calls("Reverted", "the network was reverted to a checkpoint")
 
         self._control("revert", "--", name, warns=warns)
         self._update_nodes()
+
+    def _end_calls(self, reason: str, message: str) -> None:
+        check_thread(self._node.network_id)
+        Origin.end_calls(self._node, reason, message)
 
     def logs(self) -> str:
         """Returns the last lines of the nodes' logs."""

@@ -1,0 +1,99 @@
+"""Each turn ends after the test's fixtures, and nothing that it began reaches the next."""
+
+CONFTEST = """
+import pytest
+from posnet.testing import Network
+
+@pytest.fixture(scope="session")
+def network():
+    with Network(sample="single") as network:
+        yield network
+
+@pytest.fixture(scope="SCOPE")
+def prepared_network(network): return network
+"""
+
+TEARDOWN = """
+import posnet, pytest
+
+@pytest.fixture
+def customer(prepared_network):
+    key = posnet.Key.generate()
+    prepared_network.client.transfer("dev0", key, 100)
+    yield key
+    prepared_network.client.transfer(key, "dev0", 100)
+
+@pytest.fixture
+def broken(prepared_network):
+    prepared_network.mine()
+    raise ValueError
+
+def test_network_first(reverting_network, customer): pass
+def test_customer_first(customer, reverting_network): pass
+def test_broken(broken, reverting_network): pass
+def test_dynamic(request): request.getfixturevalue("reverting_network").mine()
+def test_nothing_stays(network): assert network.client.height() == 0
+"""
+
+
+def test_the_revert_follows_all_fixtures(pytester):
+    pytester.makeconftest(CONFTEST.replace("SCOPE", "session"))
+    pytester.makepyfile(TEARDOWN)
+    pytester.runpytest_subprocess("-p", "no:randomly").assert_outcomes(passed=4, errors=1)
+
+
+def test_a_prepared_network_for_each_test(pytester):
+    pytester.makeconftest(CONFTEST.replace("SCOPE", "function"))
+    pytester.makepyfile("""
+        def test_mine(reverting_network): reverting_network.mine()
+        def test_nothing_stays(network): assert network.client.height() == 0
+    """)
+    pytester.runpytest_subprocess("-p", "no:randomly").assert_outcomes(passed=2)
+
+
+THREADS = """
+import queue, threading, posnet, pytest
+from concurrent.futures import ThreadPoolExecutor
+
+next_test, results, pool = threading.Event(), queue.Queue(), ThreadPoolExecutor(1)
+
+def later(call):
+    next_test.wait()
+    try:
+        call()
+        results.put("succeeded")
+    except posnet.ResetError as error:
+        results.put(error.reason)
+
+@pytest.fixture(scope="module")
+def worker(prepared_network):
+    threading.Thread(target=later, args=[lambda: prepared_network.client.mint("label:till", 1)]).start()
+
+def test_leave_threads(reverting_network, worker):
+    network, saved = reverting_network, reverting_network.checkpoint()
+    for call in [
+        lambda: network.client.transfer("dev0", "label:till", 50),
+        lambda: posnet.Client(network.urls).mint("label:till", 50),
+        lambda: network.stop("alice"),
+        lambda: network.revert(saved),
+        network.reset,
+    ]:
+        threading.Thread(target=later, args=[call]).start()
+
+    has_begun = threading.Event()
+    pool.submit(lambda: (has_begun.set(), later(network.mine)))
+    has_begun.wait()
+
+def test_next(reverting_network, worker):
+    next_test.set()
+    assert sorted(results.get() for _ in range(7)) == ["Reverted"] * 6 + ["succeeded"]
+
+    pool.submit(lambda: reverting_network.client.mint("label:till", 2)).result()
+    assert reverting_network.client.balance("label:till") == 3
+"""
+
+
+def test_the_threads_of_a_past_test_cannot_write(pytester):
+    pytester.makeconftest(CONFTEST.replace("SCOPE", "session"))
+    pytester.makepyfile(THREADS)
+    pytester.runpytest_subprocess("-p", "no:randomly", "-W", "error", timeout=120).assert_outcomes(passed=2)
