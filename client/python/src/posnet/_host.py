@@ -24,7 +24,8 @@ class CommandHost:
     def __init__(self, directory: Path, commands: Sequence[str]) -> None:
         self.commands = commands
         self._directory = directory
-        self._endpoint = json.loads((directory / "control.json").read_text("utf-8"))
+        self.control_file = directory / "control.json"
+        self._endpoint = json.loads(self.control_file.read_text("utf-8"))
 
     def checkpoints(self) -> set[str]:
         """Reads their directory, because a command would wait behind those that a revert must end."""
@@ -59,7 +60,9 @@ class CommandHost:
         host, port = self._endpoint["address"].split(":")
         connection = socket.create_connection((host, int(port)), None)
         try:
-            connection.sendall(f"{request} HTTP/1.0\r\nAuthorization: Bearer {self._endpoint['token']}\r\n\r\n".encode())
+            connection.sendall(
+                f"{request} HTTP/1.0\r\nAuthorization: Bearer {self._endpoint['token']}\r\n\r\n".encode()
+            )
         except BaseException:
             connection.close()
             raise
@@ -68,7 +71,7 @@ class CommandHost:
 
 
 def _receive(connection: socket.socket, timeout: float | None) -> Any:
-    """Returns or raises only after the command has ended. Otherwise, it could change the chain after the next revert."""
+    """Returns or raises only after the command has ended. Otherwise, it could change the chain after a revert."""
     chunks: list[bytes] = []
 
     def read(seconds: float | None) -> None:

@@ -10,10 +10,13 @@ from typing import Any
 
 import pytest
 
+from ._attachment import Attachment
 from ._errors import PosnetError
 from ._layers import Layers, Plan
 from ._turn import Turn
-from .testing import Network, _open_networks
+from .testing import Network, _on_attach, _open_networks
+
+_attachment = Attachment()
 
 
 @pytest.fixture
@@ -46,10 +49,11 @@ def reverting_network(prepared_network: Network, request: pytest.FixtureRequest)
         )
         return network
 
+    _attachment.begin_turn(network)
     isolation = request.config.pluginmanager.get_plugin(_Isolation.NAME)
     layers = isolation.layers.get(network) if isolation else None
 
-    if layers and _is_reverting(request.node):
+    if isolation and layers and _is_reverting(request.node):
         turn = isolation.turn
     else:  # the collection has not seen this fixture, as with getfixturevalue
         turn = Turn(request.node)
@@ -74,13 +78,47 @@ def _save_for_one_test(network: Network) -> Callable[[], None]:
     return revert
 
 
-def _is_reverting(item: pytest.Item) -> bool:
+def _is_reverting(item: object) -> bool:
     return "reverting_network" in getattr(item, "fixturenames", ())
 
 
 def _requests_network(request: object) -> bool:
     """Reports whether the test of a request has asked for prepared_network so far, also with getfixturevalue."""
     return "prepared_network" in getattr(request, "fixturenames", ())
+
+
+@pytest.hookimpl(hookwrapper=True)
+def pytest_fixture_setup(fixturedef: Any, request: Any) -> Generator[None, Any, None]:
+    """Saves an attached network before prepared_network changes it."""
+    if fixturedef.argname != "prepared_network":
+        yield
+        return
+
+    _attachment.add_user()
+    request.addfinalizer(_attachment.remove_user)  # it runs after the fixture's own teardown
+
+    for argument in map(request.getfixturevalue, fixturedef.argnames):
+        if isinstance(argument, Network) and not argument.is_closed:
+            _attachment.save(argument)
+
+    def attach(network: Network) -> None:
+        if _is_reverting(request):
+            _lock_before_preparation(network, fixturedef, request)
+        _attachment.save(network)
+
+    _on_attach.append(attach)
+    yield
+    _on_attach.remove(attach)
+
+
+def _lock_before_preparation(network: Network, fixture: Any, request: Any) -> None:
+    """A second process must fail before it prepares the chain, or the tests of the first would see that."""
+    try:
+        _attachment.lock(network)
+    except PosnetError:
+        # pytest would repeat the error for all later tests, including those that take no turn.
+        request._pyfuncitem.addfinalizer(lambda: fixture.finish(request))
+        raise
 
 
 def pytest_collection_finish(session: pytest.Session) -> None:
@@ -110,12 +148,14 @@ class _Isolation:
 
         for layers in list(self.layers.values()):
             if self._item and layers.fixture in self._plan.needs:
+                _attachment.lock(layers.network)
                 layers.restore(self._plan)
                 self._begin_turn(layers)
 
     def _begin_turn(self, layers: Layers) -> None:
         """The turn begins before reverting_network, which does not run if an earlier fixture fails."""
         if self.layers.get(layers.network) is layers:
+            _attachment.begin_turn(layers.network)
             self.turn.begin(layers.network, layers.revert)
 
     def _schedule_end(self) -> None:
@@ -134,37 +174,37 @@ class _Isolation:
     @pytest.hookimpl(hookwrapper=True)
     def pytest_fixture_setup(self, fixturedef: Any, request: Any) -> Generator[None, Any, None]:
         self._schedule_end()
-        earlier_threads = set(threading.enumerate())
-
-        outlasts_test = request.scope != "function"
-        may_request = _requests_network(request)  # other tests can forbid or record sockets
-        earlier_writes = {layers: layers.count_writes() for layers in self.layers.values()}
-
-        if not outlasts_test:
+        if request.scope == "function":
             self._mark_used()
-        elif may_request:
+            outcome = yield
+        else:
+            outcome = yield from self._watch_lasting_fixture(fixturedef, request)
+
+        if fixturedef.argname == "prepared_network" and not outcome.excinfo:
+            with suppress(PosnetError):
+                self._add(outcome.get_result(), fixturedef, request)
+
+    def _watch_lasting_fixture(self, fixture: Any, request: Any) -> Generator[None, Any, Any]:
+        may_request = _requests_network(request)  # other tests can forbid or record sockets
+        earlier_threads = set(threading.enumerate())
+        earlier_writes = {layers: layers.count_writes() for layers in self.layers.values()}
+        if may_request:
             for layers in self.layers.values():
                 layers.observe()
 
         outcome = yield
         if outcome.excinfo:
             self._mark_used()
-            return
+            return outcome
 
-        if outlasts_test:
-            self.turn.keep_threads(set(threading.enumerate()) - earlier_threads)
-
+        self.turn.keep_threads(set(threading.enumerate()) - earlier_threads)
         for layers, writes in earlier_writes.items():
-            if not outlasts_test or layers.network.is_closed:
-                continue
-            if may_request:
-                self._record(layers, fixturedef, request)
+            if may_request and not layers.network.is_closed:
+                self._record(layers, fixture, request)
             elif layers.count_writes() != writes:
-                layers.add_unsaved(fixturedef, request)
+                layers.add_unsaved(fixture, request)
 
-        if fixturedef.argname == "prepared_network":
-            with suppress(PosnetError):
-                self._add(outcome.get_result(), fixturedef, request)
+        return outcome
 
     def _record(self, layers: Layers, fixture: Any, request: Any) -> None:
         """An old hook wrapper must not raise. reverting_network reports a network that cannot save."""

@@ -68,6 +68,11 @@ class Program:
     def checkpoints(self) -> set[str]:
         return self._host.checkpoints() if self._host else set()
 
+    def control_file(self) -> Path:
+        """Returns a file that exists for as long as the network runs. It requires hosted commands."""
+        assert self._host
+        return self._host.control_file
+
     def describe(self) -> JSON:
         """Returns the current description of the network. It is empty with a program that hosts no commands."""
         return self._host.describe() if self._host else {}

@@ -42,6 +42,9 @@ _MAX_ARGUMENTS = 1000
 # The networks that are not closed yet. The pytest plugin prints their logs, whichever fixture has started them.
 _open_networks: list[Network] = []
 
+# While prepared_network is set up, the pytest plugin learns of each attached network before it is changed.
+_on_attach: list[Callable[[Network], None]] = []
+
 
 @dataclass(frozen=True)
 class Checkpoint:
@@ -117,6 +120,8 @@ class Network:
                 self._read_description(cleanup.enter_context(self._program.up(paths, timeout)))
 
             self._connect(timeout)
+            for notify in _on_attach if self.is_attached else ():
+                notify(self)
             self._cleanup = cleanup.pop_all()
 
         _open_networks.append(self)
@@ -252,8 +257,8 @@ class Network:
 
         return saved
 
-    def _save(self, *name: str) -> tuple[Checkpoint, list[str]]:
-        result = json.loads(self._control("checkpoint", "save", "-o", "json", "--", *name, warns=False))
+    def _save(self, *name: str, warns: bool = False) -> tuple[Checkpoint, list[str]]:
+        result = json.loads(self._control("checkpoint", "save", "-o", "json", "--", *name, warns=warns))
         saved = Checkpoint(result["name"], result["height"])
         self._checkpoints[saved.name] = saved
 
