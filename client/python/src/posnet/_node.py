@@ -18,6 +18,7 @@ from urllib.request import OpenerDirector, ProxyHandler, Request, build_opener
 from ._address import Address
 from ._arguments import excerpt
 from ._clock import monotonic
+from ._connections import post
 from ._errors import TEMPORARY, NotFoundError, NotYetError, PosnetError, RejectedError, ResetError, UnreachableError
 from ._process_local import ProcessLocal
 from ._results import JSON
@@ -108,7 +109,9 @@ class Node:
     def merge(self, record: JSON, reverts: int) -> None:
         """Sends a record, once. The node refuses it with the reason Forbidden if the chain was replaced meanwhile."""
         headers = {"Posnet-Chain": f"{self.network_id}:{reverts}"}
-        self._post(self.address, encode_request("merge", {"pool": [record]}), headers=headers)
+
+        # If the node refused a repetition, the caller would conclude that no node has the record, and could pay again.
+        self._post(self.address, encode_request("merge", {"pool": [record]}), headers=headers, may_repeat=False)
 
     def request_after_block(self, op: str, /, **args: Any) -> JSON:
         """Is like request, but the node responds when it has a new block. If that takes long, it is unreachable."""
@@ -121,22 +124,40 @@ class Node:
 
         return response
 
-    def _post(self, address: Address, body: str, timeout: float = REQUEST_TIMEOUT, headers: JSON | None = None) -> JSON:
-        request = Request(address.http_url, body.encode(), headers or {})
+    def _post(
+        self,
+        address: Address,
+        body: str,
+        timeout: float = REQUEST_TIMEOUT,
+        headers: JSON | None = None,
+        *,
+        may_repeat: bool = True,
+    ) -> JSON:
+        try:
+            if address.is_local and address.http_url.startswith("http:"):
+                headers = {"Content-Type": "application/json", **address.headers, **(headers or {})}
+                status, text = post(address.http_url, body.encode(), headers, timeout, may_repeat=may_repeat)
+            else:
+                status, text = self._post_with_urllib(address, body, timeout, headers or {})
+        except (OSError, HTTPException) as error:
+            cause = getattr(error, "reason", error)
+            raise UnreachableError("Unreachable", f"no response from {address}: {cause}; is the network up?") from None
+
+        return parse_response(address, text, status)
+
+    def _post_with_urllib(self, address: Address, body: str, timeout: float, headers: JSON) -> tuple[int, bytes]:
+        """Handles proxies and TLS. Each request has its own connection."""
+        request = Request(address.http_url, body.encode(), headers)
         for name, value in address.headers.items():
             request.add_unredirected_header(name, value)  # another host must not receive the password
 
         try:
-            try:
-                reply = self._opener(address.is_local).open(request, timeout=timeout)
-            except HTTPError as error:
-                reply = error  # the body has the reason
+            reply = self._opener(address.is_local).open(request, timeout=timeout)
+        except HTTPError as error:
+            reply = error  # the body has the reason
 
-            with reply:
-                return parse_response(address, reply.read(), reply.status)
-        except (OSError, HTTPException) as error:
-            cause = getattr(error, "reason", error)
-            raise UnreachableError("Unreachable", f"no response from {address}: {cause}; is the network up?") from None
+        with reply:
+            return reply.status, reply.read()
 
     def _opener(self, is_local: bool) -> OpenerDirector:
         if is_local not in self._openers:

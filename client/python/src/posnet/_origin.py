@@ -53,7 +53,7 @@ class Origin:
 
     @contextmanager
     def writing(self) -> Iterator[None]:
-        """Surrounds a request that changes the chain. Each has a new connection, so a slow one could reach the next."""
+        """Surrounds a request that changes the chain. On a new connection, a slow one could reach the next."""
         with _changed.get():
             self.check()
             admit_write(self.node.network_id)

@@ -1,0 +1,173 @@
+"""Requests share connections, and no caller can tell."""
+
+import json
+import os
+import subprocess
+import sys
+import threading
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from urllib.error import HTTPError
+from urllib.request import ProxyHandler, build_opener
+
+import pytest
+
+from posnet import Client, Key, UnknownOutcomeError, _connections
+
+
+class Gateway(ThreadingHTTPServer):
+    """Keeps connections alive, as a node does."""
+
+    def __init__(self, url):
+        super().__init__(("127.0.0.1", 0), Handler)
+        self.target = url.replace("ws://", "http://").removesuffix("ws")
+        self.address = f"127.0.0.1:{self.server_address[1]}"
+
+        self.requests = []  # the client's port and the operation
+        self.open_ports = set()
+        self.changed = threading.Condition()
+        self.before_response = lambda op: None  # can raise OSError to close the connection instead
+        self.closes_silently = False  # after each response
+
+        threading.Thread(target=self.serve_forever, args=(0.01,), daemon=True).start()
+
+    def ports(self):
+        return {port for port, _ in self.requests}
+
+    def await_open(self, limit):
+        with self.changed:
+            assert self.changed.wait_for(lambda: len(self.open_ports) <= limit, 60)
+
+    def lose_next_response(self, lost):
+        def lose(op):
+            if op == lost:
+                self.before_response = lambda op: None
+                raise OSError
+
+        self.before_response = lose
+
+    def process_request_thread(self, request, address):
+        self.open_ports.add(address[1])
+        super().process_request_thread(request, address)
+
+        with self.changed:
+            self.open_ports.remove(address[1])
+            self.changed.notify_all()
+
+
+class Handler(BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+    opener = build_opener(ProxyHandler({}))
+
+    def handle(self):
+        with suppress(OSError):
+            super().handle()
+
+    def do_POST(self):
+        body = self.rfile.read(int(self.headers["Content-Length"]))
+        op = json.loads(body)["op"]
+        self.server.requests.append((self.client_address[1], op))
+
+        try:
+            reply = self.opener.open(self.server.target, body)
+        except HTTPError as error:
+            reply = error
+        with reply:
+            text = reply.read()
+
+        self.server.before_response(op)
+        self.close_connection = self.server.closes_silently
+        self.wfile.write(b"HTTP/1.1 %d -\r\nContent-Length: %d\r\n\r\n%s" % (reply.status, len(text), text))
+
+
+@pytest.fixture
+def gateway(shared, payer, monkeypatch):
+    monkeypatch.setattr(_connections, "_MAX_AGE", 3600)  # the counts must not depend on the speed of the host
+    Client(shared.urls[0]).wait_height(shared.client.height())
+
+    with Gateway(shared.urls[0]) as gateway:
+        yield gateway
+        gateway.shutdown()
+
+
+def test_clients_share_one_connection(gateway, payer, shop):
+    for _ in range(3):
+        Client(gateway.address).transfer(payer, shop, 1, wait=False)
+
+    assert len(gateway.ports()) == 1
+
+
+def test_an_old_connection_is_replaced(gateway, monkeypatch):
+    monkeypatch.setattr(_connections, "_MAX_AGE", 0)
+    Client(gateway.address).status()
+
+    assert len(gateway.ports()) == 2
+    gateway.await_open(1)
+
+
+def test_a_closed_connection_does_not_get_a_merge(gateway, payer, shop):
+    client = Client(gateway.address, timeout=0)
+    request = client._node.request
+
+    def request_and_await_close(op, **args):
+        response = request(op, **args)
+        gateway.await_open(0)
+        return response
+
+    gateway.closes_silently = True
+    client._node.request = request_and_await_close
+    assert client.transfer(payer, shop, 1, wait=False)["record"]["amount"] == 1
+
+
+def test_a_read_survives_the_loss_of_a_reused_connection(gateway):
+    client = Client(gateway.address, timeout=0)
+    gateway.lose_next_response("status")
+
+    assert client.status()["networkId"] == client.network_id
+
+
+def test_a_merge_is_sent_once(gateway, client, payer, shop):
+    hasty = Client(gateway.address, timeout=0)
+    gateway.lose_next_response("merge")
+
+    with pytest.raises(UnknownOutcomeError) as caught:
+        hasty.transfer(payer, shop, 1)
+
+    assert [op for _, op in gateway.requests].count("merge") == 1
+    assert [client.resolve(caught.value.pending)] == client.history(shop)
+
+
+def test_threads_get_their_own_responses_and_leave_few_connections(gateway):
+    client, accounts = Client(gateway.address), [Key.generate().account for _ in range(20)]
+    barrier = threading.Barrier(len(accounts), timeout=60)
+    gateway.before_response = lambda op: barrier.wait()
+
+    with ThreadPoolExecutor(len(accounts)) as pool:
+        assert list(pool.map(lambda account: client.call("balance", account=account)["account"], accounts)) == accounts
+
+    gateway.await_open(8)
+
+
+@pytest.mark.skipif(not hasattr(os, "fork"), reason="needs fork")
+def test_a_fork_and_an_exit(gateway):
+    source = f"""
+import atexit, os, sys
+atexit.register(lambda: client.status())  # runs after the handlers of the package
+
+import posnet
+posnet._connections._MAX_AGE = 3600
+client = posnet.Client({gateway.address!r})
+
+if os.fork() == 0:
+    client.call("pool")
+    sys.exit()
+
+assert os.wait()[1] == 0
+client.call("validators")
+"""
+    result = subprocess.run([sys.executable, "-W", "error", "-c", source], capture_output=True, text=True, check=False)
+    assert (result.returncode, result.stderr) == (0, "")
+
+    ports = {op: port for port, op in gateway.requests}
+    assert gateway.requests[0][0] == ports["validators"] != ports["pool"]
