@@ -190,9 +190,11 @@ func TestDamagedBookmarksAreRefused(t *testing.T) {
 	}
 
 	for topic, otherTopic := range map[string]string{"records": "events", "events": "records"} {
-		damaged := []string{valid[otherTopic], valid[topic] + "\n", " " + valid[topic]}
+		damaged := []string{valid[otherTopic], valid[topic] + "0", "\n"}
 		for length := 1; length < len(valid[topic]); length++ {
-			damaged = append(damaged, valid[topic][:length])
+			if length != strings.LastIndex(valid[topic], ":") { // that is a bookmark of release 0.6.0
+				damaged = append(damaged, valid[topic][:length])
+			}
 		}
 
 		for _, bookmark := range damaged {

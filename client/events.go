@@ -7,6 +7,7 @@ import (
 	"iter"
 
 	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
 )
 
 // ErrNoEvents means that the node is of a release without events.
@@ -66,7 +67,7 @@ func (n *Network) FollowEvents(ctx context.Context, o FollowEventsOptions) iter.
 	return func(yield func(message.ChainEvent, error) bool) {
 		f := follower[message.ChainEvent, *message.BlockEvents]{
 			network: n, topic: eventsTopic(o.EventFilter), needsEvents: true, yield: yield, bookmark: o.Bookmark,
-			from: max(o.From, 1), index: o.Index, onHeight: o.OnHeight, waits: waitReporter{onWait: o.OnWait},
+			position: bookmark{height: max(o.From, 1), index: o.Index}, onHeight: o.OnHeight, waits: waitReporter{onWait: o.OnWait},
 		}
 		f.follow(ctx)
 	}
@@ -94,8 +95,8 @@ func (t eventsTopic) Subscribe(ctx context.Context, c *Client, from uint64, fram
 	return err
 }
 
-func (eventsTopic) Unpack(frame *message.BlockEvents) (height uint64, events []message.ChainEvent, more bool) {
-	return frame.Height, frame.Events, frame.More
+func (eventsTopic) Unpack(frame *message.BlockEvents) (height uint64, hash types.Hash, events []message.ChainEvent, more bool) {
+	return frame.Height, frame.Hash, frame.Events, frame.More
 }
 
 func (eventsTopic) IndexOf(e message.ChainEvent) uint32 { return e.Index }

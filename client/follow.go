@@ -20,8 +20,8 @@ type FollowOptions struct {
 	// record and each call of OnHeight: store it together with the effect of the record. If that fails, resume with the
 	// stored value, because this one is already past the record.
 	//
-	// Unless it is empty, the loop continues there instead of at From and Index. If the network was reset or reverted
-	// since, the sequence ends with ErrOtherNetwork or ErrReverted.
+	// Unless it is empty, the loop continues there instead of at From and Index. If the block of the bookmark is no
+	// longer in the chain, the sequence ends with ErrReverted, or after a reset with ErrOtherNetwork.
 	Bookmark *string
 
 	// OnHeight, if set, is called when the loop has processed all records up to a height, also if none matched.
@@ -49,7 +49,7 @@ func (n *Network) Follow(ctx context.Context, o FollowOptions) iter.Seq2[message
 	return func(yield func(message.CommittedRecord, error) bool) {
 		f := follower[message.CommittedRecord, *message.BlockRecords]{
 			network: n, topic: recordsTopic{o.Account}, yield: yield, bookmark: o.Bookmark,
-			from: max(o.From, 1), index: o.Index, onHeight: o.OnHeight, waits: waitReporter{onWait: o.OnWait},
+			position: bookmark{height: max(o.From, 1), index: o.Index}, onHeight: o.OnHeight, waits: waitReporter{onWait: o.OnWait},
 			isPositionAccepted: o.OnWait == nil && o.Index == 0,
 		}
 		f.follow(ctx)
@@ -62,7 +62,7 @@ type resumableTopic[Item, Frame any] interface {
 	// Subscribe makes a connection send its frames to a channel.
 	Subscribe(ctx context.Context, c *Client, from uint64, frames chan Frame) error
 	// Unpack returns the content of a frame, and whether the next frame continues its block.
-	Unpack(Frame) (height uint64, items []Item, more bool)
+	Unpack(Frame) (height uint64, hash types.Hash, items []Item, more bool)
 	// IndexOf returns the position of an item in its block.
 	IndexOf(Item) uint32
 }
@@ -82,8 +82,8 @@ func (t recordsTopic) Subscribe(ctx context.Context, c *Client, from uint64, fra
 	}{[]message.Topic{message.TopicRecords}, from, t.account}, nil)
 }
 
-func (recordsTopic) Unpack(frame *message.BlockRecords) (height uint64, records []message.CommittedRecord, more bool) {
-	return frame.Height, frame.Records, false
+func (recordsTopic) Unpack(frame *message.BlockRecords) (height uint64, hash types.Hash, records []message.CommittedRecord, more bool) {
+	return frame.Height, frame.Hash, frame.Records, false
 }
 
 func (recordsTopic) IndexOf(r message.CommittedRecord) uint32 { return r.Index }
@@ -103,11 +103,8 @@ type follower[Item, Frame any] struct {
 	isResumed          bool // from a bookmark
 	isPositionAccepted bool // only the first position can need a check: later ones come from the network itself
 
-	// The position of the first item that was not delivered.
-	from  uint64
-	index uint32
-
-	origin origin // that of the bookmark, or else of the first connection
+	position bookmark // of the first item that was not delivered
+	origin   origin   // that of the first connection, or of a bookmark without a hash
 }
 
 func (f *follower[Item, Frame]) follow(ctx context.Context) {
@@ -129,7 +126,7 @@ func (f *follower[Item, Frame]) run(ctx context.Context) error {
 	rejections := map[string]uint64{} // the height that a URL has refused
 
 	for ; ctx.Err() == nil; pause(ctx, retryDelay, nil) {
-		c, err := f.network.nodes.dial(ctx, dialOptions{after: lastURL, block: f.from, needsEvents: f.needsEvents})
+		c, err := f.network.nodes.dial(ctx, dialOptions{after: lastURL, block: f.position.height, needsEvents: f.needsEvents})
 		if errors.Is(err, ErrOtherNetwork) {
 			return err
 		}
@@ -146,7 +143,7 @@ func (f *follower[Item, Frame]) run(ctx context.Context) error {
 
 		lastURL = c.url
 		err = f.followNode(ctx, c)
-		if errors.Is(err, errLoopEnded) || errors.Is(err, ErrBeyondHead) {
+		if errors.Is(err, errLoopEnded) || errors.Is(err, ErrBeyondHead) || errors.Is(err, ErrReverted) {
 			return err
 		}
 
@@ -158,10 +155,10 @@ func (f *follower[Item, Frame]) run(ctx context.Context) error {
 
 		// Another node may have the blocks, or a newer version. All have had their turn when one repeats.
 		if isRejection(err) {
-			if !c.hasAlternative || rejections[c.url] == f.from {
+			if !c.hasAlternative || rejections[c.url] == f.position.height {
 				return err
 			}
-			rejections[c.url] = f.from
+			rejections[c.url] = f.position.height
 		}
 		f.reportFailure(ctx, errInterrupted, err)
 	}
@@ -180,6 +177,9 @@ func (f *follower[Item, Frame]) reportFailure(ctx context.Context, cause, err er
 func (f *follower[Item, Frame]) followNode(ctx context.Context, c *connection) error {
 	defer c.Close()
 
+	if err := f.checkLastBlock(ctx, c); err != nil {
+		return err
+	}
 	if err := f.checkPosition(ctx, c); err != nil {
 		return err
 	}
@@ -231,12 +231,12 @@ func (f *follower[Item, Frame]) subscribe(ctx context.Context, c *connection) (<
 	defer cancel()
 
 	frames := make(chan Frame, streamBuffer)
-	return frames, f.topic.Subscribe(ctx, c.Client, f.from, frames)
+	return frames, f.topic.Subscribe(ctx, c.Client, f.position.height, frames)
 }
 
 func (f *follower[Item, Frame]) deliver(ctx context.Context, c *connection, frame Frame) error {
-	height, items, more := f.topic.Unpack(frame)
-	if height < f.from {
+	height, hash, items, more := f.topic.Unpack(frame)
+	if height < f.position.height {
 		return nil
 	}
 	f.network.heights.observeAfter(c.reverts.Load(), height) // reads in the loop include the item
@@ -247,11 +247,11 @@ func (f *follower[Item, Frame]) deliver(ctx context.Context, c *connection, fram
 		}
 
 		index := f.topic.IndexOf(item)
-		if height == f.from && index < f.index {
+		if height == f.position.height && index < f.position.index {
 			continue
 		}
 
-		f.advance(height, index+1)
+		f.advance(height, index+1, hash)
 		if !f.yield(item, nil) {
 			return errLoopEnded
 		}
@@ -260,7 +260,7 @@ func (f *follower[Item, Frame]) deliver(ctx context.Context, c *connection, fram
 		return nil
 	}
 
-	f.advance(height+1, 0)
+	f.advance(height+1, 0, hash)
 
 	if f.onHeight == nil {
 		return nil

@@ -57,11 +57,7 @@ func (w *waitReporter) endWait() { w.reported = nil }
 // checkPosition returns ErrBeyondHead if the position seems to belong to another chain. With a bookmark, or with a
 // required network id and without reverts, it cannot, so the nodes merely lag.
 func (f *follower[Item, Frame]) checkPosition(ctx context.Context, c *connection) error {
-	required := f.from - 1
-	if f.index > 0 { // the caller has seen a part of this block
-		required = f.from
-	}
-
+	required := f.position.lastHeight()
 	if f.isPositionAccepted || max(c.status.Height, f.network.heights.Height()) >= required {
 		f.isPositionAccepted = true
 		return nil

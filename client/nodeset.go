@@ -15,7 +15,8 @@ import (
 var ErrOtherNetwork = errors.New("the network was reset, or a URL belongs to another network")
 
 // ErrReverted ends the loops and the payments that were running when the network went back to a checkpoint. Later calls use
-// the new history. The error also matches ErrOtherNetwork, because what a program has seen may be gone, as after a reset.
+// the new history. It also ends a loop whose last block is gone, as after the network's files were restored from a copy.
+// The error also matches ErrOtherNetwork, because what a program has seen may be gone, as after a reset.
 var ErrReverted error = revertedError{}
 
 type revertedError struct{}

@@ -33,8 +33,9 @@ type adapter func(*testing.T, request) []result
 
 // request describes a call of a client.
 type request struct {
-	// Op is open, transfer, mint, resolve, follow, next, first, print, block or history.
+	// Op is open, transfer, mint, resolve, follow, next, first, print, block, history or record.
 	// block reads block 1. history returns the oldest record in the whole history of Receiver.
+	// record looks up ID. The text of its failure begins with the class and the reason of the error.
 	// open replaces the client by one for Addresses, and reads from it.
 	// next returns one more record of Receiver, from a loop that begins at height 1 and lasts as long as the client.
 	// follow begins that loop earlier, at the default position of the client.
@@ -52,6 +53,7 @@ type request struct {
 	NoWait   bool            `json:"noWait,omitempty"`
 	Pending  json.RawMessage `json:"pending,omitempty"` // of an earlier result
 	Data     string          `json:"data,omitempty"`
+	ID       string          `json:"id,omitempty"`
 
 	// These are for first. Its loop begins at the bookmark, or else at height 1.
 	Topic     string `json:"topic,omitempty"`
@@ -59,6 +61,8 @@ type request struct {
 	Validator string `json:"validator,omitempty"`
 	// EndsAtHeight makes it return the first report of a height instead of an item.
 	EndsAtHeight bool `json:"endsAtHeight,omitempty"`
+	// AtNextBlock makes it begin after the newest block.
+	AtNextBlock bool `json:"atNextBlock,omitempty"`
 
 	// Secret is the private key for print, in hex.
 	Secret string `json:"secret,omitempty"`

@@ -1,7 +1,9 @@
 package clients_test
 
 import (
+	"bytes"
 	"errors"
+	"fmt"
 	"strings"
 	"time"
 
@@ -54,6 +56,16 @@ func (b backfill) resumeAfterRetries() {
 			<-time.After(20 * time.Millisecond)
 		}
 	}()
+}
+
+func (b backfill) awaitEnd() {
+	await.NoError(b, "backfill has ended", func() error {
+		s, err := b.network.Nodes[0].Backend().Status(b.Context())
+		if err == nil && s.EarliestHeight > 1 {
+			return fmt.Errorf("the oldest block is %d", s.EarliestHeight)
+		}
+		return err
+	})
 }
 
 func (b backfill) expectFirstBlock(r request) result {
@@ -141,6 +153,29 @@ func historyDuringBackfill(f *fixture) {
 	f.open(f.address())
 	b.resume()
 	b.expectFirstBlock(oldest)
+}
+
+// A node cannot know whether a block that it lacks has an id. The client must report it neither as unknown nor as pruned.
+func recordDuringBackfill(f *fixture) {
+	b := holdBackfill(f, 2, f.transfer(1))
+	paid := request{Op: "record", ID: b.payment.ID}
+	neverSent := request{Op: "record", ID: strings.Repeat("01", 32)}
+
+	f.expectFailure("NotYetError Backfilling", neverSent)
+	f.expectFailure("NotYetError Backfilling", paid)
+
+	// Backfill ends between the node's 404 and the next request of the client.
+	g := &gateway{edit: func(response []byte) []byte {
+		if bytes.HasPrefix(response, []byte(`{"status":404,`)) {
+			b.resume()
+			b.awaitEnd()
+		}
+		return response
+	}}
+	f.open(g.start(f.T, f.address()))
+
+	b.expectFirstBlock(paid)
+	f.expectFailure("NotFoundError", neverSent)
 }
 
 func paymentDuringBackfill(f *fixture) {

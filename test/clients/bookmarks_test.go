@@ -1,11 +1,13 @@
 package clients_test
 
 import (
+	"context"
 	"fmt"
 	"strings"
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/testkits/programtest"
+	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/posnettest"
 )
@@ -39,6 +41,19 @@ func (f *fixture) mineDeposits(network *posnettest.Network, count int) {
 	network.Mine(1)
 }
 
+func (f *fixture) blockHash(network *posnettest.Network, height int) string {
+	var block message.Block
+	check(f.T, network.Client.Read(f.Context(), func(ctx context.Context, c *client.Client) (err error) {
+		block, err = c.Block(ctx, int64(height), client.BlockArgs{})
+		return err
+	}))
+
+	return block.Hash.String()
+}
+
+// withoutHash returns a bookmark as release 0.6.0 wrote it.
+func withoutHash(bookmark string) string { return strings.Join(strings.Split(bookmark, ":")[:5], ":") }
+
 // A program stops after each item, and at the end of each block. All clients must write the same bookmarks.
 func resumeAtEachItem(f *fixture) {
 	const blocks, itemsPerBlock = 2, 3
@@ -55,7 +70,13 @@ func resumeAtEachItem(f *fixture) {
 		got := f.expect(committed, r)[0]
 
 		stored = got.Bookmark
-		if want := fmt.Sprintf("%s:%d:%d:1:%s", r.Topic, nextHeight, nextIndex, network.Client.ID()); stored != want {
+		lastHeight := nextHeight
+		if nextIndex == 0 {
+			lastHeight--
+		}
+
+		want := fmt.Sprintf("%s:%d:%d:1:%s:%.12s", r.Topic, nextHeight, nextIndex, network.Client.ID(), f.blockHash(network, lastHeight))
+		if stored != want {
 			f.Fatalf("the bookmark after %q is %q, want %q", r.Bookmark, stored, want)
 		}
 		return got
@@ -108,8 +129,21 @@ func damagedBookmarks(f *fixture) {
 	f.expect(committed, f.transfer(1))
 	valid := f.expect(committed, resuming("records", ""))[0].Bookmark
 
-	for _, damaged := range []string{"5", secret, valid[:len(valid)-1], valid + "\n", strings.Replace(valid, ":", ":-", 1)} {
+	for _, damaged := range []string{"5", secret, valid[:len(valid)-1], valid + ":", " \n", strings.Replace(valid, ":", ":-", 1)} {
 		f.expectFailure("bookmark is invalid", resuming("records", damaged))
 	}
 	f.expectFailure("bookmark is invalid", resuming("events", valid))
+}
+
+func bookmarksWithWhiteSpace(f *fixture) {
+	f.open(f.address())
+	f.expect(committed, f.transfer(1).times(2))
+	valid := f.expect(committed, firstRecord)[0].Bookmark
+	want := f.expect(committed, resuming("records", valid))[0].Bookmark
+
+	for _, bookmark := range []string{valid + "\n", " \t" + valid + "\r\n", " " + withoutHash(valid) + "\n"} {
+		if got := f.expect(committed, resuming("records", bookmark))[0].Bookmark; got != want {
+			f.Errorf("the bookmark after %q is %q, want %q", bookmark, got, want)
+		}
+	}
 }

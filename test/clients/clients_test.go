@@ -65,6 +65,17 @@ var situations = []struct {
 	{name: "bookmark: revert and reset", run: resumeOnOtherChain, except: librariesOnly},
 	{name: "bookmark: of a release", run: resumeAtReleasedBookmarks, except: librariesOnly},
 	{name: "bookmark: damaged", run: damagedBookmarks, except: librariesOnly},
+	{name: "bookmark: white space", run: bookmarksWithWhiteSpace, except: librariesOnly},
+	{name: "bookmark: revert that keeps its block", run: resumeAfterHarmlessRevert, except: librariesOnly},
+	{name: "bookmark: restored copy", run: resumeOnRestoredCopy, except: librariesOnly},
+	{name: "bookmark: shorter copy of two nodes", run: resumeOnShorterCopy, except: librariesOnly},
+	{name: "bookmark: restore under a follower", run: restoreUnderFollower, except: oneCall},
+	{name: "bookmark: lagging node", run: resumeOnLaggingNode, except: librariesOnly},
+	{name: "bookmark: pruned block", run: resumeAfterPrunedBlock, except: librariesOnly},
+	{name: "bookmark: node without hashes", run: resumeOnNodeWithoutHashes, except: librariesOnly},
+	{name: "bookmark: start at the next block", run: bookmarkOfStart, except: differences{
+		goClient: "it begins at a height", python: "it begins at a height", command: "it has no bookmarks",
+	}},
 
 	{name: "backfill: a read waits", run: readDuringBackfill},
 	{name: "backfill: a read times out", run: timeoutDuringBackfill, except: differences{command: "it waits for a minute"}},
@@ -73,6 +84,9 @@ var situations = []struct {
 	{name: "backfill: another node has pruned it", run: prunedNodeDuringBackfill, except: differences{command: "--url names one node"}},
 	{name: "backfill: whole history", run: historyDuringBackfill, except: differences{
 		goClient: "it returns pages", javaScript: "it returns pages", command: "it prints a page with a note",
+	}},
+	{name: "backfill: record by id", run: recordDuringBackfill, except: differences{
+		goClient: "it returns the node's 404", javaScript: "it returns the node's 404", command: "it prints the node's 404",
 	}},
 	{name: "backfill: payment", run: paymentDuringBackfill},
 	{name: "backfill: resolve", run: resolveDuringBackfill, except: alwaysWaits},

@@ -102,7 +102,7 @@ export interface FollowOptions {
   account?: string;
   /** The first height, from 1. By default, the next one: the loop sees all that this client sends after it began. */
   from?: number;
-  /** Resumes a loop, or throws ResetError after a reset or revert. Unless empty, it overrides from and after. */
+  /** Resumes a loop, or throws ResetError if its block is gone. Unless empty, it overrides from and after. */
   bookmark?: string;
   /** Instead of from: the last record that was processed. Unlike a bookmark, it does not reveal a revert. */
   after?: { height: number; index: number };

@@ -1,17 +1,17 @@
 // The streams of committed records and of events.
 /** @import * as api from "./client.js" */
-/** @import { Bookmark } from "./bookmark.js" */
+/** @import { Bookmark, LastBlock } from "./bookmark.js" */
 /** @import { Chain, Start } from "./failover.js" */
 import { parseAccount } from "./accounts.js";
 import { checkCallback } from "./arguments.js";
-import { formatBookmark, parseBookmark } from "./bookmark.js";
+import { checkLastBlock, formatBookmark, parseBookmark } from "./bookmark.js";
 import {
   ConnectionError, Failover, ResetError, abortable, backoff, hasStatus, isBackfilling, isTemporary, messageOf,
   observeHeight, revertsOf,
 } from "./failover.js";
 
 /** @typedef {{ records: api.CommittedRecord, events: api.ChainEvent }} Items by topic */
-/** @typedef {{ height: number, more?: boolean } & { [T in keyof Items]?: Items[T][] }} Frame */
+/** @typedef {{ height: number, hash?: string, more?: boolean } & { [T in keyof Items]?: Items[T][] }} Frame */
 
 /**
  * The number of blocks and items that wait for a slow reader, plus one block. A websocket cannot be paused, so
@@ -64,7 +64,7 @@ export async function* followTopic(chain, topic, options, signal) {
   const waits = { required: checksPosition ? required : 0, isResumed: !!resumed, report: reportOnce(onwait) };
 
   for await (const frame of followBlocks(chain, topic, filter, waits, signal)) {
-    const history = { networkId: chain.networkId, reverts: frame.reverts };
+    const history = { networkId: chain.networkId, reverts: frame.reverts, hash: frame.hash };
 
     for (const item of /** @type {Items[T][]} */ (frame[topic] ?? [])) {
       if (signal.aborted) return;
@@ -165,7 +165,15 @@ async function* followBlocks(chain, topic, { from, start, resumed, ...filter }, 
   signal.addEventListener("abort", () => failover.close());
 
   let refusals = 0;
-  let reverts = resumed?.reverts;
+  let reverts = resumed?.hash ? undefined : resumed?.reverts; // without a hash, any revert may have removed the block
+
+  /** @type {LastBlock | undefined} */
+  let last = resumed && { ...resumed, height: waits.required };
+  const checkFirstPosition = async () => {
+    await checkPosition(failover, waits, signal);
+    waits.required = 0;
+  };
+
   for (let attempt = 0; !signal.aborted; attempt++) {
     let client;
     try {
@@ -173,10 +181,13 @@ async function* followBlocks(chain, topic, { from, start, resumed, ...filter }, 
       client = await abortable(failover.client(), signal);
 
       reverts ??= start.reverts ?? revertsOf(client);
-      checkHistory(chain, client, resumed ?? { reverts });
+      checkHistory(chain, client, { networkId: resumed?.networkId, reverts });
+
+      // The events are first: backfill does not bring them, so the loop must not wait for their blocks.
+      if (topic === "events") await client.call(topic, { from: last && from, limit: 1 }).catch(explainOldNode);
+      if (last) await checkLastBlock(client, last, checkFirstPosition, signal);
 
       const blocks = bufferBlocks(client, topic);
-      if (topic === "events") await client.call(topic, { limit: 1 }).catch(explainOldNode);
       const marked = start.height;
       const first = from ?? (marked === undefined ? undefined : marked + 1);
       const { height, head = 0 } = await client.call("subscribe", { topics: [topic], ...filter, from: first });
@@ -191,7 +202,11 @@ async function* followBlocks(chain, topic, { from, start, resumed, ...filter }, 
 
       if (from === undefined) {
         from = first ?? height + 1;
-        yield { height: from - 1, reverts };
+        const block = from > 1 ? await client.call("block", { height, items: false }).catch(() => {}) : undefined;
+        if (signal.aborted) return;
+
+        last = { height, hash: block?.hash, reverts };
+        yield last;
       }
 
       for (let next = await blocks.read(); !next.done && !signal.aborted; next = await blocks.read()) {
@@ -201,6 +216,7 @@ async function* followBlocks(chain, topic, { from, start, resumed, ...filter }, 
 
         from = next.value.height + (next.value.more ? 0 : 1);
         observeHeight(chain, client, next.value.height);
+        last = { height: next.value.height, hash: next.value.hash, reverts };
         yield { ...next.value, reverts };
       }
     } catch (error) {

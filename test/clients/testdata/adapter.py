@@ -49,6 +49,12 @@ class Adapter:
     def history(self, request: JSON) -> JSON:
         return {"state": "committed", "height": self.client.history(request["receiver"])[-1].height}
 
+    def record(self, request: JSON) -> JSON:
+        try:
+            return {"state": "committed", "height": self.client.record(request["id"]).height}
+        except PosnetError as error:
+            return {"state": "failed", "text": f"{type(error).__name__} {error.reason}: {error}"}
+
     def print(self, request: JSON) -> JSON:
         key = Key(request["secret"])
         text = f"{key} {key!r}"
@@ -105,6 +111,7 @@ class Adapter:
 
     def result_of(self, request: JSON) -> JSON:
         methods = {"first": self.first, "print": self.print, "block": self.block, "history": self.history}
+        methods["record"] = self.record
         try:
             return methods.get(request["op"], self.call)(request)
         except UnknownOutcomeError as error:

@@ -268,7 +268,7 @@ class Client:
                 raise NotYetError("Backfilling", str(error)) from None
             if status["oldest"] > 1:
                 raise RejectedError("Pruned", str(error)) from None
-            raise
+            found = self.call("record", id=record_id, times=True)  # backfill can have ended since the first lookup
 
         if found["state"] == "pooled":
             raise NotYetError("NotYet", f"record {record_id} waits for a block")
@@ -384,7 +384,7 @@ class Client:
         """Yields each block since the height `start`, once and in order, also across lost connections.
 
         It waits for new blocks forever, or raises an error after `timeout` seconds without one. To resume, pass the
-        `bookmark` of the last item, which overrides `start`. After a reset or a revert, that raises ResetError.
+        `bookmark` of the last item, which overrides `start`. If its block is gone, that raises ResetError.
         """
         return self._stream("blocks", {}, timeout).items(parse_block, self._first_position(bookmark, start, None))
 

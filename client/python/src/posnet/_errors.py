@@ -31,7 +31,7 @@ class UnreachableError(PosnetError):
 
 
 class ResetError(PosnetError):
-    """The address now belongs to another chain, or a loop has met a revert to a checkpoint."""
+    """The address now belongs to another chain, or a loop has met a revert or lost its last block."""
 
 
 class DroppedError(PosnetError):

@@ -10,7 +10,8 @@ import sys
 import time
 from collections.abc import Callable, Generator, Iterator
 from contextlib import closing
-from typing import TypeVar, Union
+from functools import partial
+from typing import Any, TypeVar, Union
 
 from websockets.exceptions import WebSocketException
 from websockets.sync.client import connect
@@ -18,10 +19,11 @@ from websockets.sync.connection import Connection
 
 from ._address import Address
 from ._arguments import check_callback, check_timeout
-from ._bookmark import Bookmark, OnHeight, parse_bookmark
+from ._bookmark import HASH_DIGITS, Bookmark, OnHeight, hears_all_validators, parse_bookmark
 from ._clock import monotonic
 from ._errors import TEMPORARY, NotYetError, ResetError, UnreachableError
 from ._node import MAX_DELAY, REQUEST_TIMEOUT, Node, describe_progress, encode_request, parse_response
+from ._pages import Request
 from ._results import JSON, Block, Event, Record
 
 # Bytes of the largest block in JSON, with room for its frame. The library's default is 1 MiB.
@@ -45,7 +47,7 @@ Item = TypeVar("Item", Block, Event, Record)
 
 
 class Stream:
-    """Yields each item of a topic once and in order. The position is height and index of the next possible item."""
+    """Yields each item of a topic once and in order."""
 
     def __init__(self, node: Node, topic: str, query: JSON, timeout: float | None, on_height: OnHeight | None) -> None:
         check_callback("on_height", on_height)
@@ -58,17 +60,18 @@ class Stream:
         self._query = query
         self._on_height = on_height
 
-        self._position = (1, 0)
+        self._bookmark = Bookmark(topic, (1, 0), 0, node.network_id)
         self._deadline = math.inf
-        self._network_id = node.network_id
-        self._reverts: int | None = None  # of the bookmark, or else of the network at the first connection
+        self._reverts: int | None = None  # of the network at the first connection, or of a bookmark without a hash
 
     def items(self, parse: Callable[[JSON], Item], first: str | tuple[int, int]) -> Iterator[Item]:
         """Begins at a bookmark or a position."""
         if isinstance(first, str):
-            _, self._position, self._reverts, self._network_id = parse_bookmark(self._topic, first)
+            self._bookmark = parse_bookmark(self._topic, first)
+            if not self._bookmark.hash:  # any revert may have removed its block
+                self._reverts = self._bookmark.reverts
         else:
-            self._position = first
+            self._bookmark = self._bookmark._replace(position=first)
 
         return self._deliver(parse)
 
@@ -76,7 +79,7 @@ class Stream:
         """Calls on_height outside the retries, which would take its errors for those of the connection."""
         with closing(self._steps()) as steps:
             for step in steps:
-                bookmark = str(Bookmark(self._topic, self._position, self._reverts or 0, self._network_id))
+                bookmark = str(self._bookmark)
                 if not isinstance(step, int):
                     item = parse(step)
                     object.__setattr__(item, "bookmark", bookmark)  # the item is frozen
@@ -85,8 +88,8 @@ class Stream:
                     self._on_height(step, bookmark)
 
     def _steps(self) -> Generator[_Step, None, None]:
-        if self._network_id != self._node.network_id:
-            ids = f"the bookmark is of network {self._network_id}, not {self._node.network_id}"
+        if self._bookmark.network_id != self._node.network_id:
+            ids = f"the bookmark is of network {self._bookmark.network_id}, not {self._node.network_id}"
             raise ResetError("Reset", f"the network was reset, or the node belongs to another: {ids}")
 
         self._deadline = monotonic() + self._timeout
@@ -98,7 +101,7 @@ class Stream:
                 if monotonic() >= self._deadline:
                     raise
                 if error.reason == "Backfilling":
-                    self._node.prefer_block(self._position[0])
+                    self._node.prefer_block(self._bookmark.position[0])
 
             time.sleep(MAX_DELAY)
 
@@ -109,13 +112,16 @@ class Stream:
         self._node.check_history(self._reverts)
 
         address, pid = self._node.address, os.getpid()
-        args = {"topics": [self._topic], "from": self._position[0], **self._query}
+        args = {"topics": [self._topic], "from": self._bookmark.position[0], **self._query}
         socket = None
 
         try:
             socket = _connect(address)
-            socket.send(encode_request("subscribe", args))
-            subscription = parse_response(address, socket.recv(REQUEST_TIMEOUT))
+            request = partial(_request, address, socket)  # behind a load balancer, HTTP could reach another node
+            if self._bookmark.hash:
+                self._check_last_block(request)
+
+            subscription = request("subscribe", **args)
             self._node.check_network(subscription["networkId"])
             if subscription.get("reverts", 0) > self._reverts:
                 return  # the next attempt reports it
@@ -130,6 +136,38 @@ class Stream:
                 socket.socket.close()  # only the child's descriptor: the parent keeps its connection
             elif socket and not sys.is_finalizing():  # close would wait for a thread that no longer runs
                 socket.close()
+
+    def _check_last_block(self, request: Request) -> None:
+        """Fails if the last block that was read is no longer in the chain."""
+        height = self._bookmark.last_height
+        status = self._await_last_block(request)
+
+        found = status["headHash"]
+        if status["height"] > height:  # the block may be pruned, but the loop needs the next one anyway
+            if self._topic == "events":  # backfill does not bring them, so the loop must not wait for their blocks
+                request("events", limit=1, **{"from": self._bookmark.position[0]})
+            found = request("block", height=height + 1, items=False)["prevHash"]
+
+        if not found.startswith(self._bookmark.hash):
+            raise self._bookmark.gone_error(status)
+
+    def _await_last_block(self, request: Request) -> JSON:
+        """Returns a status of the node that includes the last block. It gives up a node that may merely lag."""
+        height, began = self._bookmark.last_height, monotonic()
+        first = status = request("status")
+        self._node.check_network(status["networkId"])
+
+        while status["height"] < height:
+            may_lag = status["height"] != first["height"] or not hears_all_validators(status)
+            if self._bookmark.is_beyond_chain(status, 0 if may_lag else monotonic() - began):
+                raise self._bookmark.gone_error(status)
+            if may_lag or monotonic() >= self._deadline:
+                raise NotYetError("NotYet", f"the loop needs block {height}: {describe_progress(status)}")
+
+            time.sleep(MAX_DELAY)
+            status = request("status")
+
+        return status
 
     def _receive(self, socket: Connection) -> Iterator[_Step]:
         try:
@@ -166,15 +204,27 @@ class Stream:
 
         self._node.observe_after(self._reverts or 0, height)
         for index, item in items.items():
-            if (height, index) >= self._position:
-                self._position = (height, index + 1)
+            if (height, index) >= self._bookmark.position:
+                self._move((height, index + 1), body)
                 yield item
                 self._deadline = monotonic() + self._timeout
 
         # Empty frames count, too, so that pruning does not overtake a quiet stream.
         if not body.get("more"):
-            self._position = max(self._position, (height + 1, 0))
+            self._move((height + 1, 0), body)
             yield height
+
+    def _move(self, position: tuple[int, int], body: JSON) -> None:
+        """Advances the bookmark within or past the block of a frame."""
+        if position > self._bookmark.position:
+            block_hash = body.get("hash", "")[:HASH_DIGITS]
+            self._bookmark = self._bookmark._replace(position=position, reverts=self._reverts or 0, hash=block_hash)
+
+
+def _request(address: Address, socket: Connection, op: str, /, **args: Any) -> JSON:
+    """Needs a websocket without a subscription, whose next frame is the response."""
+    socket.send(encode_request(op, args))
+    return parse_response(address, socket.recv(REQUEST_TIMEOUT))
 
 
 def _connect(address: Address) -> Connection:
