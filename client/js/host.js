@@ -1,9 +1,12 @@
 // Lets a running posnet up execute commands, which saves the start of a process.
+/** @import { Info } from "./program.js" */
 import { existsSync, readFileSync } from "node:fs";
 import { connect } from "node:net";
 import path from "node:path";
 
-/** @typedef {{ stdout: string, stderr: string, exitCode: number }} CommandResult */
+/** @typedef {{ stdout: string, stderr: string, exitCode: number, isExpired: boolean }} CommandResult */
+
+/** @typedef {{ signal?: AbortSignal, timeout?: number }} Limits Both interrupt a command. The unit is milliseconds. */
 
 export class CommandHost {
   /** @type {{ address: string, token: string }} */
@@ -23,35 +26,56 @@ export class CommandHost {
   }
 
   /**
-   * It speaks HTTP 1.0 on a plain socket, because tests often replace fetch and node:http.
+   * The result waits for the end of the command, even after an interruption.
    * @param {string[]} args
-   * @param {AbortSignal} [signal] ends the command early; the result still waits for its end
+   * @param {Limits} limits
    * @returns {Promise<CommandResult>}
    */
-  run(args, signal) {
-    const [host, port] = this.#endpoint.address.split(":");
+  run(args, limits) {
     const query = new URLSearchParams(args.map((arg) => ["arg", arg]));
 
+    return this.#request(`POST /run?${query}`, limits).then(
+      ({ body, isExpired }) => ({ ...body, isExpired }),
+      (error) => ({ stdout: "", stderr: error.message, exitCode: 1, isExpired: false }),
+    );
+  }
+
+  /** @returns {Promise<Partial<Info>>} */
+  async info() {
+    return (await this.#request("GET /info", {})).body;
+  }
+
+  /**
+   * It speaks HTTP 1.0 on a plain socket, because tests often replace fetch, node:http and the timers.
+   * @param {string} target the method and the path
+   * @param {Limits} limits
+   */
+  async #request(target, { signal, timeout = 0 }) {
+    const [host, port] = this.#endpoint.address.split(":");
     const socket = connect(Number(port), host).setEncoding("utf8");
     this.#sockets.add(socket);
-    socket.write(`POST /run?${query} HTTP/1.0\r\nAuthorization: Bearer ${this.#endpoint.token}\r\n\r\n`);
+    socket.write(`${target} HTTP/1.0\r\nAuthorization: Bearer ${this.#endpoint.token}\r\n\r\n`);
+
+    let isExpired = false;
     signal?.addEventListener("abort", () => socket.end());
-
-    return new Promise((resolve) => {
-      let response = "";
-      let failure = "the connection has ended";
-      socket.on("data", (text) => (response += text));
-      socket.on("error", (error) => (failure = error.message));
-
-      socket.on("close", () => {
-        this.#sockets.delete(socket);
-        try {
-          resolve(JSON.parse(response.slice(response.indexOf("\r\n\r\n"))));
-        } catch {
-          resolve({ stdout: "", stderr: `the network does not respond: ${failure}`, exitCode: 1 });
-        }
-      });
+    socket.setTimeout(timeout).on("timeout", () => {
+      isExpired = true;
+      socket.end();
     });
+
+    let response = "";
+    let failure = "the connection has ended";
+    socket.on("data", (text) => (response += text));
+    socket.on("error", (error) => (failure = error.message));
+
+    await new Promise((resolve) => socket.on("close", resolve));
+    this.#sockets.delete(socket);
+
+    try {
+      return { body: JSON.parse(response.slice(response.indexOf("\r\n\r\n"))), isExpired };
+    } catch {
+      throw new Error(`the network does not respond: ${failure}`);
+    }
   }
 
   /**

@@ -9,6 +9,7 @@ import { createInterface } from "node:readline";
 import { checkString, specText } from "./arguments.js";
 import { CommandHost } from "./host.js";
 import { isFile, platformPackage } from "./lookup.js";
+import { defaultTimeout } from "./waits.js";
 
 const installHint =
   `install the file ${platformPackage}-VERSION.tgz of a release, put a current posnet into the PATH, or set program`;
@@ -16,6 +17,23 @@ const installHint =
 const permissionHint = "make that file executable with chmod +x";
 
 const missingFeature = /unknown flag: --(tethered|spec|output)|unknown command "(init|mine|set|checkpoint|revert)"/;
+
+/** These commands wait for blocks or validators, which may never come. mine fails by itself on a halted chain. */
+const waitingCommands = ["set", "start"];
+
+/** The advice of these messages names a flag that the helper lacks. */
+const remedies = [
+  { pattern: /add --reset/, advice: "in a test, pass these settings to startNetwork, in the option spec" },
+  { pattern: /POSNET_URL is not a node/, advice: "in a test, set POSNET_DIR to the directory of that network" },
+];
+
+/** @param {string} message */
+export const warn = (message) => process.emitWarning(message, "PosnetWarning");
+
+/** @param {string} stderr of a command that has succeeded */
+function passOnWarnings(stderr) {
+  for (const [, message] of stderr.matchAll(/^Warning: *(.*)/gm)) warn(message);
+}
 
 /** @param {NodeJS.ErrnoException} error of posnet init */
 function explainLongSpec(error) {
@@ -55,12 +73,13 @@ export class Program {
   /**
    * Returns the process, and a promise for its output.
    * @param {string[]} args
-   * @param {StdioOptions} [stdio]
+   * @param {{ stdio?: StdioOptions, timeout?: number }} [settings]
    */
-  spawn(args, stdio) {
+  spawn(args, settings) {
     if (this.#isClosed) throw new Error("the network is closed");
 
-    const child = /** @type {ChildProcessWithoutNullStreams} */ (spawn(this.#file, args, { ...this.#options, stdio }));
+    const options = { ...this.#options, ...settings, killSignal: /** @type {const} */ ("SIGINT") };
+    const child = /** @type {ChildProcessWithoutNullStreams} */ (spawn(this.#file, args, options));
     let [stdout, stderr] = ["", ""];
     child.stdout.setEncoding("utf8").on("data", (text) => (stdout += text));
     child.stderr.setEncoding("utf8").on("data", (text) => (stderr += text));
@@ -74,7 +93,10 @@ export class Program {
         reject(new Error(`cannot run the posnet program: ${message}: ${hint}`));
       });
       child.on("close", (code, signal) => {
-        if (code === 0) return resolve(stdout.trim());
+        if (code === 0) {
+          passOnWarnings(stderr);
+          return resolve(stdout.trim());
+        }
 
         const error = this.#explain(args[0], stderr.trim() || `it has ended with ${signal ?? code}`);
         reject(Object.assign(error, { code, signal, stdout, stderr }));
@@ -91,7 +113,8 @@ export class Program {
     const isTooOld = command !== "fault" && missingFeature.test(messages); // the words of a fault are the user's
     if (isTooOld) return new Error(`${this.#file} is too old for ${command}: ${installHint}`);
 
-    return new Error(`posnet ${command} failed: ${messages}`);
+    const advice = remedies.filter(({ pattern }) => pattern.test(messages)).map((remedy) => remedy.advice);
+    return new Error([`posnet ${command} failed: ${messages}`, ...advice].join("; "));
   }
 
   /** @param {string[]} args */
@@ -106,15 +129,22 @@ export class Program {
   async runUntil(signal, args) {
     if (this.#isClosed) throw new Error("the network is closed");
 
+    const timeout = waitingCommands.includes(args[0]) ? defaultTimeout : undefined;
+
     if (this.host?.commands.includes(args[0])) {
       const isLong = args[0] === "mine" || args[0] === "set";
-      const { stdout, stderr, exitCode: code } = await this.host.run(args, isLong ? signal : undefined);
-      if (code === 0) return stdout.trim();
+      const limits = { signal: isLong ? signal : undefined, timeout };
+      const { stdout, stderr, exitCode: code, isExpired } = await this.host.run(args, limits);
+      if (code === 0) {
+        passOnWarnings(stderr);
+        return stdout.trim();
+      }
 
-      throw Object.assign(this.#explain(args[0], stderr.trim()), { code, signal: null, stdout, stderr });
+      const messages = (isExpired ? `timeout after ${timeout} ms: ` : "") + stderr.trim();
+      throw Object.assign(this.#explain(args[0], messages), { code, signal: null, stdout, stderr });
     }
 
-    const { child, output } = this.spawn(args);
+    const { child, output } = this.spawn(args, { timeout });
     if (args[0] === "mine") signal?.addEventListener("abort", () => child.kill("SIGKILL"));
     this.#running.set(child, output);
     return output.finally(() => this.#running.delete(child));
@@ -172,7 +202,7 @@ export class OwnNodes {
     const names = paths.map((file) => `--filename=${path.resolve(checkString("an item of files", file))}`);
     this.#up = this.program.spawn(
       ["up", "--tethered", ...ports, ...names],
-      ["pipe", "pipe", "pipe", this.#cleaner.stdin],
+      { stdio: ["pipe", "pipe", "pipe", this.#cleaner.stdin] },
     );
 
     const { child, output } = this.#up;
@@ -218,7 +248,12 @@ function findSurroundingUp() {
 export class AttachedNodes {
   /** @param {string} file the posnet program */
   constructor(file) {
-    this.program = new Program(file, { env: process.env });
+    // Without POSNET_URL, mine would select the network of the working directory.
+    const { POSNET_URL: preferred = "", POSNET_URLS: list = "" } = process.env;
+    const urls = list.split(",");
+    const env = { ...process.env, POSNET_URL: urls.includes(preferred) ? preferred : urls[0] };
+
+    this.program = new Program(file, { env });
     this.program.host = findSurroundingUp();
   }
 

@@ -1,4 +1,4 @@
-// Ties the networks of testing.js to the tests of node:test and Vitest.
+// Ties the networks of testing.js to the tests of node:test, Vitest and Jest.
 /** @import { TestContext } from "./testing.js" */
 import { AsyncResource, executionAsyncResource } from "node:async_hooks";
 import { createRequire } from "node:module";
@@ -13,8 +13,40 @@ export const isTest = (value) => "onTestFinished" in Object(value) || "after" in
 /** @param {unknown} value */
 export const isSuite = (value) => !isTest(value) && "signal" in Object(value) && "name" in Object(value);
 
+/**
+ * Reports whether node:test has passed a context to a hook outside of all suites. It looks like that of a test.
+ * @param {unknown} value
+ */
+export const isFile = (value) => isTest(value) && Reflect.get(value, "name") === "<root>";
+
+/**
+ * Jest has no public way to learn the result of a test in a hook. Its versions 27 to 30 keep it here.
+ * @returns {{ currentlyRunningTest?: { errors?: unknown[] } } | undefined}
+ */
+function findJestState() {
+  const key = Object.getOwnPropertySymbols(globalThis).find((symbol) => symbol.description === "JEST_STATE_SYMBOL");
+  return key && Reflect.get(globalThis, key);
+}
+
+/** Returns how many errors the running test of Jest has had, including timeouts and those of its hooks. */
+export const countJestErrors = () => findJestState()?.currentlyRunningTest?.errors?.length ?? 0;
+
+export const isInVitestOrJest = () => Boolean(process.env.VITEST || findJestState());
+
 /** @param {TestContext} test */
-const hasEnded = (test) => !("onTestFinished" in test) && test.signal?.aborted;
+function hasEnded(test) {
+  if (!("onTestFinished" in test)) return test.signal?.aborted;
+
+  // After a timeout, the signal of Vitest stays aborted during the retries.
+  const { state, duration } = test.task.result ?? {};
+  return duration !== undefined || (state === "fail" && test.signal?.aborted);
+}
+
+/**
+ * With fixtures, a hook of Vitest gets only parts of the context, and puts them into a new object.
+ * @param {TestContext} test
+ */
+const identify = (test) => ("onTestFinished" in test ? test.task : test);
 
 /**
  * Calls a function once at the end of a test.
@@ -69,52 +101,80 @@ export function whenForgotten(close) {
  * @param {TestContext} other
  */
 function isWithin(test, other) {
-  if (test === other) return true;
+  if (identify(test) === identify(other)) return true;
   if ("onTestFinished" in test || hasEnded(other)) return false; // Vitest has no subtests
 
   // Before Node 20.16, the names are unknown. A subtest must never wait for its parent.
-  const [name, otherName] = [test, other].map((context) => Reflect.get(context, "fullName"));
-  return otherName === undefined || name.startsWith(`${otherName} > `);
+  const [fullName, otherName] = [test, other].map((context) => Reflect.get(context, "fullName"));
+  if (otherName === undefined) return true;
+
+  const ancestors = fullName.slice(0, -Reflect.get(test, "name").length); // its own name may contain the separator
+  return ancestors.startsWith(`${otherName} > `);
+}
+
+/** @typedef {(hasFailed: boolean) => Promise<void>} EndTurn */
+
+/** One attempt of a test to use the network. It exists while the test waits, because the test can end first. */
+class Turn {
+  isOver = false;
+  /** @type {EndTurn} */
+  #finish = async () => {};
+  /** @type {Promise<void> | undefined} */
+  #ending;
+  #release = () => {};
+  /** @type {Promise<void>} */
+  ended = new Promise((resolve) => (this.#release = resolve));
+
+  /** @param {TestContext} test */
+  constructor(test) {
+    this.test = test;
+  }
+
+  /** @param {EndTurn} finish */
+  onEnd(finish) {
+    this.#finish = finish;
+  }
+
+  /** @param {boolean} hasFailed */
+  end(hasFailed) {
+    this.isOver = true;
+    this.#ending ??= this.#finish(hasFailed).finally(this.#release);
+    return this.#ending;
+  }
 }
 
 /** Lets concurrent tests use a network one after the other. A subtest takes its turn within that of its parent. */
 export class Turns {
-  /** @type {{ test: TestContext, ended: Promise<void>, end(hasFailed: boolean): Promise<void> }[]} Innermost last. */
+  /** @type {Turn[]} Those that have begun, innermost last. */
   #turns = [];
 
   /**
    * Waits for the turn of a test, and begins it.
    * @param {TestContext} test
-   * @param {() => Promise<(hasFailed: boolean) => Promise<void>>} begin returns what ends the turn
+   * @param {() => Promise<EndTurn>} begin
    */
   async take(test, begin) {
-    for (let last; (last = this.#turns.at(-1)) && !isWithin(test, last.test);) await last.ended;
-    if (this.#turns.at(-1)?.test === test) return;
     if (hasEnded(test)) throw new Error("the test has already ended");
 
-    let release = () => {};
-    /** @type {Promise<void> | undefined} */
-    let ending;
-    const begun = begin();
+    const turn = new Turn(test);
+    atEnd(test, (hasFailed) => turn.end(hasFailed), { isLast: true });
 
-    /** @param {boolean} hasFailed */
-    const finish = async (hasFailed) => {
+    for (let last; (last = this.#turns.at(-1)) && (last.isOver || !isWithin(test, last.test));) await last.ended;
+    if (turn.isOver || hasEnded(test)) throw new Error("the test has ended while it waited for the shared network");
+
+    const holder = this.#turns.at(-1)?.test;
+    if (holder && identify(holder) === identify(test)) return;
+
+    const begun = begin();
+    turn.onEnd(async (hasFailed) => {
       try {
         await this.#turns[this.#turns.indexOf(turn) + 1]?.ended; // of a subtest that was canceled
         await begun.then((end) => end(hasFailed), () => {}); // the caller has that error
       } finally {
         this.#turns = this.#turns.filter((other) => other !== turn);
-        release();
       }
-    };
+    });
 
-    const turn = {
-      test,
-      ended: /** @type {Promise<void>} */ (new Promise((resolve) => (release = resolve))),
-      end: (/** @type {boolean} */ hasFailed) => (ending ??= finish(hasFailed)),
-    };
-
-    atEnd(test, turn.end, { isLast: true });
     this.#turns.push(turn);
     await begun;
   }

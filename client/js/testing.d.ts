@@ -3,7 +3,11 @@ import type { ChainEvent, EventFilter, Key, Network } from "posnet-client";
 /** The argument of a test function, in node:test or in Vitest. */
 export type TestContext =
   | { after(cleanup: () => Promise<void>): void; passed?: boolean; signal?: AbortSignal }
-  | { onTestFinished(cleanup: () => Promise<void>): void; task: { result?: { state: string } } };
+  | {
+    onTestFinished(cleanup: () => Promise<void>): void;
+    task: { result?: { state: string; duration?: number } };
+    signal?: AbortSignal;
+  };
 
 /** The argument of `describe` in node:test, and of `before` within it. Its network closes at the end of the file. */
 export interface SuiteContext {
@@ -25,7 +29,7 @@ export interface StartOptions {
   /**
    * Uses the network of `posnet test -- COMMAND` or `posnet up -- COMMAND`, if POSNET_URLS is set. Then sample, spec,
    * manifest and files do not apply, the network outlives the test, and only mine and the waits work.
-   * Under `posnet up`, set and checkpoints work, too.
+   * Under `posnet up`, set and checkpoints work, too. There, a suite whose tests call `use` leaves no changes behind.
    */
   attach?: boolean;
 }
@@ -49,7 +53,7 @@ export interface Checkpoint {
 export interface TestNetwork {
   /** Uses all nodes. `reset` replaces it. */
   readonly client: Network;
-  /** Of the client APIs, in the order of the manifest. They never change. */
+  /** Of the client APIs, in the order of the manifest. `set` replaces the list if it adds or removes a node. */
   readonly urls: string[];
   /** The names of the nodes, in the same order. */
   readonly validators: string[];
@@ -59,6 +63,7 @@ export interface TestNetwork {
   /**
    * Shares the network with a test: `beforeEach((t) => network.use(t))`. At the end of the test, the network goes back
    * to its current state if it `canRevert`, and the test's checkpoints are deleted. Concurrent tests take turns.
+   * With Vitest's `test.extend`: `beforeEach(({ task, onTestFinished }) => network.use({ task, onTestFinished }))`.
    */
   use(test: TestContext | SuiteContext): Promise<void>;
 
@@ -72,7 +77,7 @@ export interface TestNetwork {
   waitEvent(query?: AwaitedEvent | null, options?: WaitLimit | null): Promise<ChainEvent>;
   /** Runs `posnet fault`, as with "partition alice,bob --for 30s" or "clear". The result says what to expect. */
   fault(args: string): Promise<string>;
-  /** Merges settings into the spec, such as `{ builder: { when: "manual" } }`, and waits until they are in effect. */
+  /** Merges settings into the spec, such as `{ builder: { when: "manual" } }`, and waits up to a minute. */
   set(spec: object | string): Promise<void>;
   /** Kills a validator. It is offline until `start`. */
   stop(validator: string): Promise<void>;
@@ -86,7 +91,7 @@ export interface TestNetwork {
   deleteCheckpoint(checkpoint: Checkpoint | string): Promise<void>;
   /**
    * Goes back to a checkpoint, which stays available. It ends all faults and waits, and drops the records that wait.
-   * `client` continues, but its running loops and payments end as after a reset.
+   * `client` continues, but its running loops and payments end as after a reset. A new payment throws meanwhile.
    */
   revert(checkpoint: Checkpoint | string): Promise<void>;
   /** Returns the last lines of all logs. */

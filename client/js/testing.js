@@ -2,72 +2,18 @@
 /** @import * as api from "./testing.js" */
 /** @import { Info } from "./program.js" */
 import { Network, devKey, isKeyed } from "posnet-client";
+import { readActivity } from "./activity.js";
 import {
   checkInteger, checkSize, checkString, checkpointName, checkpointWords, describe, readOptions, specText,
 } from "./arguments.js";
+import { Fixture, logsCommand, unowned } from "./fixture.js";
 import { defaultProgram } from "./lookup.js";
-import { PaymentGuard, newResetError } from "./payments.js";
+import { CallGuard, newResetError } from "./payments.js";
 import { AttachedNodes, OwnNodes } from "./program.js";
-import { Turns, addFileHook, atEnd, isSuite, isTest, whenForgotten } from "./runner.js";
+import {
+  addFileHook, atEnd, countJestErrors, isFile, isInVitestOrJest, isSuite, isTest, whenForgotten,
+} from "./runner.js";
 import { Wait, reachHeight } from "./waits.js";
-
-/** Limits what a failed test prints of the logs. */
-const logsCommand = ["logs", "--tail", "200"];
-
-/** @type {Set<Fixture>} The open fixtures without a test. */
-const unowned = new Set();
-
-/** What must be closed at the end of a test. It exists before the network is ready, because the test can end first. */
-class Fixture {
-  /** @type {Set<{ close(): void }>} Clients and waits. */
-  #connections = new Set();
-  /** @type {Promise<void> | undefined} */
-  #closing;
-  turns = new Turns();
-
-  /** @param {OwnNodes | AttachedNodes} nodes */
-  constructor(nodes) {
-    this.nodes = nodes;
-  }
-
-  /**
-   * @template {{ close(): void }} T
-   * @param {T} connection
-   */
-  add(connection) {
-    if (this.#closing) throw new Error("the network is closed");
-
-    this.#connections.add(connection);
-    return connection;
-  }
-
-  disconnect() {
-    for (const connection of this.#connections) connection.close();
-    this.#connections.clear();
-  }
-
-  async printLogs() {
-    if (this.nodes instanceof AttachedNodes) return;
-
-    const logs = await this.nodes.program.run(...logsCommand).catch(String);
-    console.error(`the last lines of the network's logs:\n${logs}`);
-  }
-
-  endWaits() {
-    for (const connection of this.#connections) {
-      if (!(connection instanceof Wait)) continue;
-
-      connection.close();
-      this.#connections.delete(connection);
-    }
-  }
-
-  close() {
-    this.disconnect();
-    this.#closing ??= this.nodes.close().finally(() => unowned.delete(this));
-    return this.#closing;
-  }
-}
 
 /** @implements {api.TestNetwork} */
 class TestNetwork {
@@ -79,8 +25,9 @@ class TestNetwork {
   #savedByTests = [];
   /** If it has failed, no later test can begin with the prepared chain. */
   #lastRestore = Promise.resolve();
-  /** @type {PaymentGuard | undefined} Exists once a test has called use. */
-  #payments;
+  #guard;
+  /** After that, a revert or a reset can change the list of nodes, too. */
+  #hasSet = false;
 
   /**
    * @param {Fixture} fixture
@@ -89,10 +36,24 @@ class TestNetwork {
   constructor(fixture, info) {
     this.#fixture = fixture;
     this.#devAccounts = info.devAccounts ?? 0;
+    this.#guard = new CallGuard(fixture.flows);
 
     this.urls = info.nodes.map((node) => node.url);
     this.validators = info.nodes.map((node) => node.name).filter(Boolean); // an older posnet test passes no names
-    this.client = fixture.add(new Network(this.urls));
+    this.client = this.#connect();
+  }
+
+  #connect() {
+    return this.#fixture.add(this.#guard.watch(new Network(this.urls)));
+  }
+
+  async #readNodes() {
+    const info = this.#hasSet ? await this.#fixture.nodes.program.host?.info() : undefined;
+    if (!info?.nodes?.length) return; // a network that hibernates has none
+
+    this.urls = info.nodes.map((node) => node.url);
+    this.validators = info.nodes.map((node) => node.name);
+    Reflect.get(this.client, Symbol.for("posnet.setAddresses"))?.call(this.client, this.urls);
   }
 
   /** @param {number} index */
@@ -108,6 +69,7 @@ class TestNetwork {
   async mine(blocks) {
     blocks ??= 1;
     checkInteger("blocks", blocks, 1);
+    this.#beginChange();
 
     return this.#track(async (signal) => {
       const output = await this.#fixture.nodes.program.runUntil(signal, ["mine", String(blocks), "--output=json"]);
@@ -150,6 +112,8 @@ class TestNetwork {
    * @param {(wait: Wait) => Promise<T>} run
    */
   async #wait(timeout, run) {
+    this.#beginChange(); // a hook may prepare the chain by waiting for blocks
+
     const wait = this.#fixture.add(new Wait(this.urls, timeout));
     const result = await run(wait).finally(() => wait.close());
 
@@ -167,7 +131,9 @@ class TestNetwork {
 
   /** @param {object | string} spec */
   async set(spec) {
-    await this.#change(["set", "--", specText(spec)]);
+    const args = ["set", "--", specText(spec)];
+    this.#hasSet = true;
+    await this.#change(args, () => this.#readNodes());
   }
 
   /** @param {string} validator */
@@ -182,6 +148,7 @@ class TestNetwork {
 
   async reset() {
     this.#checkAllowed("reset");
+    this.#beginChange();
     if (this.#savedByTests.length > 0) {
       throw new Error("a reset would delete the state that other tests share: use revert, or start another network");
     }
@@ -191,7 +158,8 @@ class TestNetwork {
 
     await ended;
     await this.#control(["reset"]);
-    this.client = this.#fixture.add(new Network(this.urls));
+    await this.#readNodes();
+    this.client = this.#connect();
   }
 
   get canRevert() {
@@ -200,19 +168,27 @@ class TestNetwork {
 
   /** @param {string | null} [wantedName] */
   async checkpoint(wantedName) {
-    const words = checkpointWords(wantedName);
+    this.#guard.checkCaller();
     const owner = this.#savedByTests.at(-1);
 
-    const output = await this.#control(["checkpoint", "save", "--output=json", ...words]);
-    const { name, height, warnings = [] } = JSON.parse(output);
-    for (const warning of warnings) console.warn(`posnet: ${warning}`);
+    const saved = await this.#save(checkpointWords(wantedName));
+    owner?.add(saved.name);
+    this.#fixture.flows.advance(); // in Jest, the first test follows
+    return saved;
+  }
 
-    owner?.add(name);
+  /**
+   * @param {string[]} words
+   * @returns {Promise<api.Checkpoint>}
+   */
+  async #save(words) {
+    const { name, height } = JSON.parse(await this.#control(["checkpoint", "save", "--output=json", ...words]));
     return { name, height };
   }
 
   /** @param {api.Checkpoint | string} checkpoint */
   async deleteCheckpoint(checkpoint) {
+    this.#guard.checkCaller();
     await this.#control(["checkpoint", "delete", "--", checkpointName(checkpoint)]);
   }
 
@@ -220,12 +196,26 @@ class TestNetwork {
   async revert(checkpoint) {
     this.#checkAllowed("revert");
     const name = checkpointName(checkpoint);
+    this.#beginChange();
+    if (!this.#hasCheckpoint(name)) return this.#goBack(name);
 
+    const errors = countJestErrors();
+    const pardon = errors > 0 ? this.#fixture.flows.abandon() : undefined;
+
+    await this.#guard.during(this.#goBack(name)).finally(() => {
+      // If Jest has not waited for this hook, its next tests run in the epoch of the failed one.
+      if (countJestErrors() !== errors) pardon?.();
+    });
+  }
+
+  /** @param {string} name */
+  async #goBack(name) {
     if (this.#hasCheckpoint(name)) { // otherwise the command fails, and the calls continue
       this.#fixture.endWaits();
       await this.#endCalls("the network was reverted to a checkpoint");
     }
     await this.#control(["revert", "--", name]);
+    await this.#readNodes();
   }
 
   /** @param {string} name */
@@ -247,26 +237,54 @@ class TestNetwork {
       return async () => {};
     }
 
+    const { flows } = this.#fixture;
+    flows.start();
     await this.#lastRestore;
-    const before = await this.checkpoint();
-    const saved = new Set([before.name]);
-    this.#savedByTests.push(saved);
+    await this.#fixture.noteTurn();
 
-    if (this.#payments?.client !== this.client) this.#payments = new PaymentGuard(this.client); // a reset replaces it
-    const payments = this.#payments;
+    const before = (await this.#takeSpare()) ?? (await this.#save([]));
+    /** @type {Set<string>} */
+    const saved = new Set();
+    this.#savedByTests.push(saved);
+    const epoch = flows.advance();
 
     return async (hasFailed) => {
       this.#savedByTests.pop();
+      this.#guard.endTest();
+      if (hasFailed) flows.abandon(epoch);
 
-      this.#lastRestore = payments.endTest(async () => {
-        if (hasFailed) await this.#fixture.printLogs();
-        await this.revert(before);
-      });
+      this.#lastRestore = this.#guard.during(this.#restore(before, hasFailed));
       await this.#lastRestore;
-      for (const name of saved) {
-        if (this.#hasCheckpoint(name)) await this.deleteCheckpoint(name);
-      }
+      for (const name of saved) await this.#fixture.discard(name);
     };
+  }
+
+  /**
+   * Returns the checkpoint of the last turn, unless a record or a command has followed it. With a new one for each
+   * test, the blocks that the chain makes between tests would add up.
+   */
+  async #takeSpare() {
+    const { spare } = this.#fixture;
+    if (!spare) return undefined;
+
+    const activity = await readActivity(this.urls);
+    this.#fixture.spare = undefined;
+    if (spare.activity === activity && this.#hasCheckpoint(spare.name)) return spare;
+
+    await this.#fixture.discard(spare.name);
+  }
+
+  /**
+   * @param {api.Checkpoint} before
+   * @param {boolean} hasFailed
+   */
+  async #restore(before, hasFailed) {
+    if (hasFailed) await this.#fixture.printLogs();
+    await this.#goBack(before.name);
+
+    const ofSubtest = this.#fixture.spare;
+    this.#fixture.spare = { ...before, activity: await readActivity(this.urls) };
+    if (ofSubtest) await this.#fixture.discard(ofSubtest.name);
   }
 
   logs() {
@@ -277,13 +295,22 @@ class TestNetwork {
     return this.#fixture.close();
   }
 
+  #beginChange() {
+    this.#guard.checkCaller();
+    delete this.#fixture.spare?.activity;
+  }
+
   /**
    * Runs a command whose effect a revert undoes. Then it fails, so that the rest of its test does not run.
    * @param {string[]} args
+   * @param {() => Promise<void>} [conclude]
    */
-  #change(args) {
+  #change(args, conclude) {
+    this.#beginChange();
+
     return this.#track(async (signal) => {
       const output = await this.#control(args);
+      await conclude?.();
       signal.throwIfAborted();
       return output;
     });
@@ -338,7 +365,7 @@ class TestNetwork {
     if (this.#allows(command)) return;
 
     const advice = ["checkpoint", "revert", "set"].includes(command)
-      ? "posnet test forbids it, and posnet up is too old before 0.6.0: check canRevert, or omit attach"
+      ? 'run the tests with "posnet up -- COMMAND" of 0.6.0 or later, check canRevert, or omit attach'
       : "omit attach";
     throw new Error(`${command} needs the test's own network, but this one is from POSNET_URLS: ${advice}`);
   }
@@ -398,7 +425,11 @@ export async function startNetwork(test, givenOptions) {
     else if (test) addFileHook("after", () => fixture.close()); // node:test does not report the end of a suite
     else keepUnowned(fixture);
 
+    const isOfSuite = isSuite(test) || isFile(test);
+    if (isOfSuite || (!test && isInVitestOrJest())) fixture.flows.start(); // a script need not pay for it
+
     network = new TestNetwork(fixture, await fixture.nodes.start(options));
+    if (isOfSuite) await fixture.saveOrigin();
     return network;
   } catch (error) {
     await fixture.close();

@@ -2,6 +2,9 @@
 /** @import { EventFilter, Status } from "posnet-client" */
 import { ConnectionError, Network } from "posnet-client";
 
+/** Milliseconds for a wait, and for a command that waits for the chain. */
+export const defaultTimeout = 60_000;
+
 /** Milliseconds after a timeout in which a node can report its height for the error. */
 const statusTimeout = 10_000;
 
@@ -46,7 +49,7 @@ export class Wait {
    * @param {string[]} urls
    * @param {number} [timeout] in milliseconds
    */
-  constructor(urls, timeout = 60_000) {
+  constructor(urls, timeout = defaultTimeout) {
     if (typeof timeout !== "number" || !(timeout > 0)) {
       throw new TypeError(`timeout is ${timeout}: it must be a positive number of milliseconds`);
     }

@@ -2,6 +2,7 @@ package javascript_test
 
 import (
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -60,8 +61,46 @@ func TestSharedNetwork(t *testing.T) {
 	command := nodeTest.command("shared.test.js")
 	nodeTest.expectPassed(t, mustRun(t, dir, nil, command...), 8)
 
-	up := strings.Fields("posnet up --api-port=0 --p2p-port=0 --console-port=0 --metrics-port=0 --")
-	nodeTest.expectPassed(t, mustRun(t, dir, nil, append(up, command...)...), 5)
+	nodeTest.expectPassed(t, mustRun(t, dir, nil, underUp("dev", command...)...), 5)
+}
+
+// underUp returns a command that runs another one on the network of its directory.
+func underUp(sample string, command ...string) []string {
+	up := strings.Fields("posnet up --api-port=0 --p2p-port=0 --console-port=0 --metrics-port=0 --sample=" + sample + " --")
+	return append(up, command...)
+}
+
+func TestAttachedSuitesEndAsTheyBegan(t *testing.T) {
+	suitetest.FullOnly(t, "the npm package with several networks")
+	t.Parallel()
+	dir := newRunnerDirectory(t)
+
+	nodeTest.expectPassed(t, mustRun(t, dir, nil, underUp("single", nodeTest.command("seed.test.js")...)...), 1)
+	for range 2 {
+		nodeTest.expectPassed(t, mustRun(t, dir, nil, underUp("single", nodeTest.command("project.test.js")...)...), 3)
+	}
+
+	output := mustRun(t, dir, nil, underUp("single", "posnet", "balance", "label:seed")...)
+	if !slices.Contains(strings.Split(output, "\n"), "77") {
+		t.Errorf("the suite without turns has lost its tokens:\n%s", output)
+	}
+	if left, _ := filepath.Glob(filepath.Join(dir, ".posnet/*/checkpoints.d/*")); len(left) > 0 {
+		t.Errorf("left over: %v", left)
+	}
+}
+
+func TestBetweenTurns(t *testing.T) {
+	suitetest.FullOnly(t, "the npm package with several networks")
+	t.Parallel()
+
+	nodeTest.expectPassed(t, mustRun(t, newRunnerDirectory(t), nil, nodeTest.command("between.test.js")...), 9)
+}
+
+func TestCommandsHideNothing(t *testing.T) {
+	suitetest.FullOnly(t, "waits a minute for the timeout of set")
+	t.Parallel()
+
+	nodeTest.expectPassed(t, mustRun(t, newRunnerDirectory(t), nil, nodeTest.command("commands.test.js")...), 4)
 }
 
 func TestLeftoversOfATestStayOffTheChain(t *testing.T) {

@@ -73,6 +73,14 @@ export class Network {
     }
   }
 
+  /**
+   * posnet-client/testing calls it when the nodes have changed.
+   * @param {string[]} urls
+   */
+  [Symbol.for("posnet.setAddresses")](urls) {
+    this.#failover.chain.urls = urls.map(websocketURL);
+  }
+
   /** @returns {Origin} */
   #newOrigin() {
     return { signal: this.#history.signal };

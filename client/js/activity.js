@@ -1,0 +1,30 @@
+// Finds out whether anything has happened on a network, apart from the blocks that it makes by itself.
+/** @import { Status } from "posnet-client" */
+import { connect } from "posnet-client";
+
+/** Milliseconds after which a node counts as stopped. */
+const connectTimeout = 2000;
+
+/** @param {Status} status */
+function growsByItself({ rule, params }) {
+  if (rule === "manual") return false;
+  return rule !== "pool.size >= 1" || Boolean(params.staking);
+}
+
+/** @param {string} url */
+async function readNode(url) {
+  const node = await connect(url, { timeout: connectTimeout });
+  const status = await node.call("status").finally(() => node.close());
+
+  const { totals, poolSize, poolQueued, reverts, startedAt, faults } = status;
+  const minedHeight = growsByItself(status) ? undefined : status.height;
+  return { records: totals.records, poolSize, poolQueued, reverts, startedAt, hasFaults: Boolean(faults), minedHeight };
+}
+
+/**
+ * Returns a text that changes with each record, fault, restart and revert, also those of other programs.
+ * @param {string[]} urls
+ */
+export async function readActivity(urls) {
+  return JSON.stringify(await Promise.all(urls.map((url) => readNode(url).catch(() => "stopped"))));
+}

@@ -1,0 +1,109 @@
+// Tells the code of a failed test from that of later tests.
+//
+// A runner cannot stop the function of a test that has timed out, and that function calls the same client as the next
+// test. AsyncLocalStorage cannot tell them apart, because a store that a hook enters does not reach the test.
+//
+// So time is divided into epochs, and each promise has the newest epoch that its code knows of, as in a Lamport clock.
+// Code learns of an epoch by awaiting a promise that has it. A runner awaits the hook that calls use or revert, so the
+// next test runs in the new epoch. A loop that awaits only timers and its own calls stays in the old one.
+import v8 from "node:v8";
+
+/** The epoch of callbacks, and of code that has awaited no turn and no checkpoint. It is never abandoned. */
+const noEpoch = 0;
+
+/**
+ * Reports whether a promise is of a subclass, as those with which node:test waits for a hook. V8 does not reveal what
+ * their continuations wait for, but each runs right after that has settled.
+ * @param {Promise<unknown>} promise
+ */
+const isOfSubclass = (promise) => promise.constructor?.name !== "Promise"; // Jest has several realms
+
+export class Flows {
+  #newest = noEpoch;
+  #running = noEpoch;
+  /** @type {Set<{ first: number, last: number }>} */
+  #abandoned = new Set();
+  /** @type {Function | undefined} */
+  #stopHooks;
+
+  /** Begins to follow promises. A runner's await that began earlier may not pass an epoch on. */
+  start() {
+    /** @type {WeakMap<Promise<unknown>, number>} */
+    const epochs = new WeakMap();
+    /** @type {WeakMap<Promise<unknown>, Promise<unknown>>} For a continuation, the promise that it waits for. */
+    const awaited = new WeakMap();
+    let lastOfSubclass = noEpoch;
+
+    /** @param {Promise<unknown>} continuation */
+    const epochOfAwaited = (continuation) => {
+      const parent = awaited.get(continuation);
+      awaited.delete(continuation); // or a loop would keep all of its promises
+
+      if (parent) return epochs.get(parent) ?? noEpoch;
+      return isOfSubclass(continuation) ? lastOfSubclass : noEpoch;
+    };
+
+    /** @type {import("node:v8").HookCallbacks} */
+    const hooks = {
+      init: (promise, parent) => {
+        epochs.set(promise, this.#running);
+        if (parent) awaited.set(promise, parent);
+      },
+      settled: (promise) => {
+        epochs.set(promise, Math.max(epochs.get(promise) ?? noEpoch, this.#running));
+        if (isOfSubclass(promise)) lastOfSubclass = this.#running;
+      },
+      before: (promise) => {
+        const own = epochs.get(promise) ?? this.#newest; // it is older than the network, like the runner's own loop
+        this.#running = Math.max(own, epochOfAwaited(promise));
+      },
+      after: () => void (this.#running = noEpoch),
+    };
+
+    try {
+      this.#stopHooks ??= v8.promiseHooks.createHook(hooks);
+    } catch {
+      // Other runtimes than Node lack these hooks. All code then has noEpoch.
+    }
+  }
+
+  stop() {
+    this.#stopHooks?.();
+    this.#stopHooks = undefined;
+    this.#running = noEpoch;
+  }
+
+  /** The epoch of the running code. */
+  get current() {
+    return this.#running;
+  }
+
+  /**
+   * Moves the running code, and all that awaits it, to an epoch. Call it only after an await.
+   * @param {number} epoch
+   */
+  enter(epoch) {
+    if (this.#stopHooks) this.#running = epoch;
+  }
+
+  /** Enters a new epoch, and returns it. */
+  advance() {
+    this.enter(++this.#newest);
+    return this.#newest;
+  }
+
+  /**
+   * Marks the epochs of a failed test, up to the newest one. It returns a function that removes the mark.
+   * @param {number} [first]
+   */
+  abandon(first = this.#newest) {
+    const range = { first, last: this.#newest };
+    this.#abandoned.add(range);
+    return () => void this.#abandoned.delete(range);
+  }
+
+  /** @param {number} epoch */
+  isAbandoned(epoch) {
+    return epoch !== noEpoch && [...this.#abandoned].some(({ first, last }) => first <= epoch && epoch <= last);
+  }
+}

@@ -1,0 +1,46 @@
+// The helper hides nothing that its commands know.
+import assert from "node:assert/strict";
+import { describe, test } from "node:test";
+import { startNetwork } from "posnet-client/testing";
+
+describe("commands", { concurrency: true }, () => {
+  test("a warning reaches the user once", async (t) => {
+    const warnings = [];
+    process.on("warning", ({ message }) => warnings.push(message));
+
+    const network = await startNetwork(t, { sample: "single", spec: { builder: { when: "manual" } } });
+    await network.client.mint("label:till", 5, { wait: false });
+    await network.checkpoint();
+    await network.stop("alice");
+
+    assert.equal(warnings.filter((text) => /record/.test(text)).length, 1, warnings.join());
+    assert.ok(warnings.some((text) => /halted/.test(text)), warnings.join());
+  });
+
+  test("a wait that cannot end fails with the message of the command", async (t) => {
+    const network = await startNetwork(t, { sample: "single" });
+    await network.stop("alice");
+    await assert.rejects(network.set({ builder: { when: "manual" } }), /timeout after.*alice/s);
+  });
+
+  test("the nodes are current after set and revert", async (t) => {
+    const network = await startNetwork(t, { sample: "single" });
+    const { client } = network;
+    const saved = await network.checkpoint();
+
+    await network.set({ validators: [{ name: "bob", stake: 10 }] });
+    assert.deepEqual([network.validators, network.urls.length], [["alice", "bob"], 2]);
+
+    await network.stop("alice");
+    assert.equal((await client.call("status")).name, "bob");
+
+    await network.revert(saved);
+    assert.deepEqual([network.validators, network.urls.length], [["alice"], 1]);
+    assert.equal((await client.mint("label:till", 1)).state, "committed");
+  });
+
+  test("a fixed setting has advice for a test", async (t) => {
+    const network = await startNetwork(t, { sample: "single" });
+    await assert.rejects(network.set({ faucet: { maxAmount: 5 } }), /startNetwork|option/);
+  });
+});
