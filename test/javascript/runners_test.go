@@ -117,7 +117,9 @@ func TestRunners(t *testing.T) {
 func guideExample(t *testing.T, name string) string {
 	t.Helper()
 
-	_, rest, isFound := strings.Cut(read(t, "../../docs/test-your-app.md"), "`"+name+"`:\n\n```js\n")
+	pages := read(t, "../../docs/test-in-javascript.md") + read(t, "../../docs/test-your-app.md")
+
+	_, rest, isFound := strings.Cut(pages, "`"+name+"`:\n\n```js\n")
 	if !isFound {
 		t.Fatalf("the guide has no file %s", name)
 	}
@@ -135,11 +137,10 @@ func TestManualSharedNetwork(t *testing.T) {
 		nodeTest.expectPassed(t, mustRun(t, dir, nil, nodeTest.command(name)...), 2)
 	}
 
-	forVitest := strings.NewReplacer(
-		"node:test", "vitest", "before,", "afterAll, beforeAll,", "{ startNetwork }", "{ closeNetworks, startNetwork }",
-		"before(async (suite)", "afterAll(closeNetworks);\nbeforeAll(async ()", "(suite)", "(null)")
-	write(t, dir, "till.test.js", forVitest.Replace(guideExample(t, "shared.test.mjs")))
-	vitest.expectPassed(t, mustRun(t, dir, nil, vitest.command("till.test.js")...), 2)
+	for name, r := range map[string]runner{"vitest.test.js": vitest, "jest.test.cjs": jest} {
+		write(t, dir, "guide-"+name, guideExample(t, name))
+		r.expectPassed(t, mustRun(t, dir, nil, r.command("guide-"+name)...), 2)
+	}
 }
 
 // TestManual runs the JavaScript example of the manual.
