@@ -19,13 +19,8 @@ func (in installation) testLibraries(t *testing.T) {
 
 	for _, set := range []string{"oldest", "newest", "newest-python"} {
 		t.Run(set, func(t *testing.T) {
+			in.fetchLibraries(t, set)
 			env := []string{"PYTHON_LIBRARIES=" + set}
-
-			fetch := exec.CommandContext(t.Context(), "bash", filepath.Join(in.root, "hack/python.sh"), "true")
-			fetch.Env = append(fetch.Environ(), env...)
-			if out, err := fetch.CombinedOutput(); err != nil {
-				suitetest.SkipMissing(t, strings.TrimSpace(string(out)))
-			}
 
 			report := in.pytest(t, env, in.testFile(environmentTests), in.testFile("test_addresses.py"), in.testFile("test_vectors.py"),
 				in.testFile("test_other_tests.py"))
@@ -35,5 +30,14 @@ func (in installation) testLibraries(t *testing.T) {
 				t.Error("a test was skipped: add its library to the newest set in hack/python.sh")
 			}
 		})
+	}
+}
+
+// fetchLibraries installs a set of versions of hack/python.sh, or skips the test.
+func (in installation) fetchLibraries(t *testing.T, set string) {
+	fetch := exec.CommandContext(t.Context(), "bash", filepath.Join(in.root, "hack/python.sh"), "true")
+	fetch.Env = append(fetch.Environ(), "PYTHON_LIBRARIES="+set)
+	if out, err := fetch.CombinedOutput(); err != nil {
+		suitetest.SkipMissing(t, strings.TrimSpace(string(out)))
 	}
 }

@@ -41,6 +41,7 @@ func TestPackage(t *testing.T) {
 
 	t.Run("libraries", in.testLibraries)
 	t.Run("pruning", in.testPruning)
+	t.Run("situations", in.testSituations)
 
 	t.Run("examples", func(t *testing.T) {
 		t.Parallel()
@@ -121,13 +122,19 @@ func (in installation) pytest(t *testing.T, env []string, args ...string) string
 func (in installation) python(t *testing.T, env []string, args ...string) string {
 	t.Helper()
 
-	path := filepath.Dir(in.program) + string(os.PathListSeparator) + os.Getenv("PATH")
-	env = append([]string{"PYTHONPATH=" + in.packages, "PYTHONDONTWRITEBYTECODE=1", "PATH=" + path}, env...)
+	env = append(in.environment(), env...)
 	args = append([]string{filepath.Join(in.root, "hack/python.sh"), "python3"}, args...)
 
 	out, err := programtest.Program{Path: "bash", Dir: t.TempDir(), Env: env}.CombinedOutput(t.Context(), args...)
 	check(t, err)
 	return out
+}
+
+// environment selects the installed wheel and program.
+func (in installation) environment() []string {
+	path := filepath.Dir(in.program) + string(os.PathListSeparator) + os.Getenv("PATH")
+
+	return []string{"PYTHONPATH=" + in.packages, "PYTHONDONTWRITEBYTECODE=1", "PATH=" + path}
 }
 
 func (in installation) read(t *testing.T, path string) string {
