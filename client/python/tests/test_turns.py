@@ -32,6 +32,16 @@ def test_network_first(reverting_network, customer): pass
 def test_customer_first(customer, reverting_network): pass
 def test_broken(broken, reverting_network): pass
 def test_dynamic(request): request.getfixturevalue("reverting_network").mine()
+
+class TestOverride:
+    @pytest.fixture
+    def prepared_network(self, prepared_network):
+        prepared_network.client.transfer("dev0", "dev99", 100)
+        yield prepared_network
+        prepared_network.client.transfer("dev99", "dev0", 100)
+
+    def test_refund(self, reverting_network): pass
+
 def test_nothing_stays(network): assert network.client.height() == 0
 """
 
@@ -39,7 +49,7 @@ def test_nothing_stays(network): assert network.client.height() == 0
 def test_the_revert_follows_all_fixtures(pytester):
     pytester.makeconftest(CONFTEST.replace("SCOPE", "session"))
     pytester.makepyfile(TEARDOWN)
-    pytester.runpytest_subprocess("-p", "no:randomly").assert_outcomes(passed=4, errors=1)
+    pytester.runpytest_subprocess("-p", "no:randomly").assert_outcomes(passed=5, errors=1)
 
 
 def test_a_prepared_network_for_each_test(pytester):
@@ -97,3 +107,26 @@ def test_the_threads_of_a_past_test_cannot_write(pytester):
     pytester.makeconftest(CONFTEST.replace("SCOPE", "session"))
     pytester.makepyfile(THREADS)
     pytester.runpytest_subprocess("-p", "no:randomly", "-W", "error", timeout=120).assert_outcomes(passed=2)
+
+
+def test_a_command_ends_with_the_test_that_a_signal_interrupts(pytester):
+    pytester.makeconftest(CONFTEST.replace("SCOPE", "session"))
+    pytester.makepyfile("""
+        import signal, pytest
+
+        def interrupt():
+            signal.signal(signal.SIGALRM, lambda *args: pytest.fail("timeout"))  # as pytest-timeout does
+            signal.setitimer(signal.ITIMER_REAL, 0.2)
+
+        def test_mine(reverting_network):
+            interrupt()
+            while True: reverting_network.mine(10_000)
+
+        def test_set(reverting_network):
+            reverting_network.stop("alice")
+            interrupt()
+            reverting_network.set("builder: {when: manual}")
+
+        def test_next(reverting_network): assert reverting_network.client.transfer("dev0", "dev1", 1).height == 1
+    """)
+    pytester.runpytest_subprocess("-p", "no:randomly", timeout=120).assert_outcomes(passed=1, failed=2)

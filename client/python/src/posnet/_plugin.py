@@ -218,12 +218,11 @@ class _Isolation:
             self.layers[network] = Layers(network, fixture, request, self._plan)
             request.addfinalizer(self.layers[network].close)
             request.addfinalizer(lambda: self.layers.pop(network, None))
+            if request.scope == "function":  # its layers close before the test's earlier fixtures end
+                request.addfinalizer(self.turn.end)
 
             if self._item:
                 self._begin_turn(self.layers[network])
-
-        if request.scope == "function":  # the network may close before the test's other fixtures end
-            request.addfinalizer(self.turn.end)
 
 
 @pytest.hookimpl(hookwrapper=True)
