@@ -9,10 +9,10 @@ import atexit
 import os
 import socket
 from contextlib import suppress
-from http.client import HTTPConnection
-from urllib.parse import urlsplit
+from urllib.parse import SplitResult, urlsplit
 
 from ._clock import monotonic
+from ._http import encode_post, read_response
 
 # Seconds for which a connection is reused. Then a load balancer can select another node, and no idle timeout is near.
 _MAX_AGE = 1
@@ -22,16 +22,16 @@ class _Connection:
     # A node accepts 256 connections, which the processes of a test run share. Beyond this, the oldest is closed.
     max_idle = 8
 
-    def __init__(self, host: str) -> None:
-        self.key = (os.getpid(), host)  # a server written in C can fork without running Python's hooks
+    def __init__(self, url: SplitResult, timeout: float) -> None:
+        self.key = (os.getpid(), url.netloc)  # a server written in C can fork without running Python's hooks
         self.expiry = monotonic() + _MAX_AGE
-        self.http = HTTPConnection(host)
+        self.socket = socket.create_connection((url.hostname, url.port or 80), timeout)
 
     def is_usable(self) -> bool:
         """Reports false if it is too old, or if the node has closed it."""
         try:
-            self.http.sock.setblocking(False)
-            self.http.sock.recv(1, socket.MSG_PEEK)
+            self.socket.setblocking(False)
+            self.socket.recv(1, socket.MSG_PEEK)
         except BlockingIOError:
             return monotonic() < self.expiry
         except OSError:
@@ -39,25 +39,24 @@ class _Connection:
 
         return False
 
-    def post(self, target: str, body: bytes, headers: dict[str, str], timeout: float) -> tuple[int, bytes]:
+    def send(self, request: bytes, timeout: float) -> tuple[int, bytes]:
         """Leaves the connection idle. An error closes it, because a late response must not reach another request."""
         try:
-            self.http.timeout = timeout
-            if self.http.sock:
-                self.http.sock.settimeout(timeout)
-
-            self.http.request("POST", target, body, headers)
-            with self.http.getresponse() as response:
-                result = response.status, response.read()
+            self.socket.settimeout(timeout)
+            self.socket.sendall(request)
+            with self.socket.makefile("rb") as reader:
+                response = read_response(reader)
         except BaseException:
-            self.http.close()
+            self.socket.close()
             raise
 
-        if self.http.sock:  # otherwise the response has closed it
+        if response.keeps_connection:
             _idle.append(self)
             _close_surplus(self.max_idle)
+        else:
+            self.socket.close()
 
-        return result
+        return response.status, response.body
 
 
 _idle: list[_Connection] = []
@@ -70,15 +69,16 @@ def post(url: str, body: bytes, headers: dict[str, str], timeout: float, *, may_
     """
     parts = urlsplit(url)
     target = (parts.path or "/") + (f"?{parts.query}" if parts.query else "")
+    request = encode_post(target, {"Host": parts.netloc, **headers}, body)
 
     if connection := _take_idle(parts.netloc):
         try:
-            return connection.post(target, body, headers, timeout)
+            return connection.send(request, timeout)
         except ConnectionError:
             if not may_repeat:
                 raise
 
-    return _Connection(parts.netloc).post(target, body, headers, timeout)
+    return _Connection(parts, timeout).send(request, timeout)
 
 
 def _take_idle(host: str) -> _Connection | None:
@@ -92,7 +92,7 @@ def _take_idle(host: str) -> _Connection | None:
 
         if connection.is_usable():
             return connection
-        connection.http.close()
+        connection.socket.close()
 
     return None
 
@@ -100,7 +100,7 @@ def _take_idle(host: str) -> _Connection | None:
 def _close_surplus(limit: int) -> None:
     with suppress(IndexError):  # another thread was faster
         while len(_idle) > limit:
-            _idle.pop(0).http.close()
+            _idle.pop(0).socket.close()
 
 
 @atexit.register
