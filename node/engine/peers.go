@@ -33,6 +33,7 @@ func (e *Engine) LinkUp(peer types.PublicKey) {
 	e.peers.Connect(peer)
 	e.postEvent(consensus.PeerConnectionChanged{Validator: peer, Connected: true})
 	e.peering.Greet(peer)
+	e.enqueueCall(func() { e.duties.OnConnect(peer) })
 	e.admission.Announce(func(records []byte) { e.sendRecords(peer, records) })
 }
 

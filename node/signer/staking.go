@@ -35,6 +35,19 @@ func (s *Signer) HasReached(round uint32) bool {
 	return !s.lastPosition().before(position{height: s.height, round: round})
 }
 
+// PrecommitOfHead returns the validator's last precommit for a block at the height of the newest synced one.
+func (s *Signer) PrecommitOfHead() (_ *types.Vote, exists bool) {
+	isOfHead := func(v *types.Vote) bool { return v != nil && v.Height+1 == s.height && !v.Block.IsZero() }
+
+	switch {
+	case isOfHead(s.precommit): // from PrecommitDecided, so it is later than a lock
+		return s.precommit, true
+	case s.lock != nil && isOfHead(s.lock.Precommit):
+		return s.lock.Precommit, true
+	}
+	return nil, false
+}
+
 // PrecommitDecided signs the precommit that the certificate of the newest synced block lacks, which shows that
 // the validator is online. It refuses if the validator has precommitted in that round or has signed in a later one.
 //

@@ -28,10 +28,13 @@ type Tracker struct {
 	tolerance time.Duration // how long after a commit a precommit is on time
 	voters    map[types.PublicKey]voter
 
-	certificate *types.Certificate  // of the newest block; nil before the first commit
+	certificate *types.Certificate  // of the newest block; nil before Restore or the first commit
 	validators  *types.ValidatorSet // of that block
 	commits     []commit            // whose precommits are on time, the oldest first
 	overdue     uint64              // precommits up to this height are no longer on time
+
+	firstCommit uint64 // the height of the first block that this process has committed
+	hasCommit   bool
 
 	halted     bool
 	graceFrom  uint64 // a validator has returned once it precommits this height or a later one on time
@@ -97,10 +100,20 @@ func (t *Tracker) Observe(precommit *types.Vote) {
 // Halt records that the chain has no quorum. The next commit starts a grace period.
 func (t *Tracker) Halt() { t.halted = true }
 
+// Restore takes the head that an earlier process has committed, so that the next block can list its signers. They may be
+// offline by now, so none of them has returned, and the grace period still begins with the first commit.
+func (t *Tracker) Restore(c *types.Certificate, validators *types.ValidatorSet) {
+	t.certificate = c
+	t.validators = validators
+}
+
 // Commit records the newest block, given its verified certificate and its validators.
 func (t *Tracker) Commit(c *types.Certificate, validators *types.ValidatorSet, now time.Time) {
 	switch {
-	case t.certificate == nil:
+	case !t.hasCommit:
+		t.hasCommit = true
+		t.firstCommit = c.Height
+		t.validators = nil // all are new to this process
 		t.startGrace(c.Height, now)
 	case t.halted:
 		t.startGrace(c.Height+1, now) // a validator may have precommitted this block before it went down
@@ -127,9 +140,10 @@ func (t *Tracker) startGrace(from uint64, now time.Time) {
 	t.graceEnd = now.Add(GracePeriod)
 }
 
-// EndGrace ends the grace period, unless it began after a time.
+// EndGrace ends the grace period, unless it began after a time. The first commit never ends it, even if the clock of its
+// proposer is ahead: that block can list the signers from before the start.
 func (t *Tracker) EndGrace(at time.Time) {
-	if at.After(t.graceStart) {
+	if at.After(t.graceStart) && t.certificate.Height > t.firstCommit {
 		t.graceEnd = time.Time{}
 	}
 }
@@ -183,7 +197,7 @@ func (t *Tracker) TimeLeft(now time.Time) time.Duration {
 	return t.timeLeft(t.commits[len(t.commits)-1], now)
 }
 
-// Validators returns the validators of the newest block, or nil before the first commit.
+// Validators returns the validators of the newest block, or nil if the tracker has none.
 func (t *Tracker) Validators() []types.Validator {
 	if t.certificate == nil {
 		return nil
@@ -208,8 +222,12 @@ func (t *Tracker) IsExpected(key types.PublicKey) bool {
 	return settled.before(position{t.certificate.Height, t.certificate.Round}) && settled.height >= t.overdue
 }
 
-// IsInGrace reports whether a validator has not returned yet, and still has time for that.
+// IsInGrace reports whether a validator has not returned yet, and still has time for that. Before the first commit, all have.
 func (t *Tracker) IsInGrace(key types.PublicKey, now time.Time) bool {
+	if !t.hasCommit {
+		return true
+	}
+
 	return now.Before(t.graceEnd) && t.voters[key].onTime < t.graceFrom
 }
 
@@ -228,7 +246,7 @@ func Lists(c *types.Certificate, key types.PublicKey) bool {
 	return found
 }
 
-// Certificate returns all valid precommits for the block of a height, or nil if this process has not committed it.
+// Certificate returns all valid precommits for the block of a height, or nil if it is not the tracker's newest.
 func (t *Tracker) Certificate(height uint64) *types.Certificate {
 	if t.certificate == nil || t.certificate.Height != height {
 		return nil

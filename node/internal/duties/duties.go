@@ -35,6 +35,8 @@ type Duties interface {
 	OnCommit(head chain.DecidedBlock) error
 	// Tick repeats once per second what may have been lost.
 	Tick()
+	// OnConnect is called after a peer has got its link.
+	OnConnect(peer types.PublicKey)
 	// OnDisconnect is called after a peer has lost its link.
 	OnDisconnect()
 	// OnSigned takes each message that this validator has signed for the core.
@@ -154,6 +156,7 @@ func New(c Config) Duties {
 	d.build = &deferredBuild{Config: &c, stakingWait: func() time.Duration {
 		return max(d.signers.policy.wait(), d.forcedBlockWait())
 	}}
+	d.signers.restore()
 
 	return d
 }
@@ -172,6 +175,8 @@ func (d *stakingDuties) Tick() {
 	d.evidence.broadcast()
 	d.unjailer.unjail()
 }
+
+func (d *stakingDuties) OnConnect(peer types.PublicKey) { d.signers.repeatPrecommit(peer) }
 
 func (d *stakingDuties) OnDisconnect() {
 	d.signers.detectHalt()

@@ -53,6 +53,7 @@ func (n none) ResumeBuild()                           { n.build.resume() }
 
 func (none) OnCommit(chain.DecidedBlock) error            { return nil }
 func (none) Tick()                                        {}
+func (none) OnConnect(types.PublicKey)                    {}
 func (none) OnDisconnect()                                {}
 func (none) OnSigned(types.SignedMessage)                 {}
 func (none) OnEvidence(types.PublicKey)                   {}

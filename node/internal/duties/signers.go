@@ -42,6 +42,28 @@ func newSigners(c *Config) *signers {
 	return &signers{Config: c, attendance: tracker, policy: &waitingPolicy{Config: c, attendance: tracker}}
 }
 
+// restore continues with the signers of the stored head. Without them, the first block after a restart could not end an epoch.
+func (s *signers) restore() {
+	height := s.Chain.Head().Height
+	_, certificate, err := s.Chain.Block(height)
+	if err != nil { // the genesis and a state-synced head have no block, and a record without a certificate is valid
+		return
+	}
+
+	s.attendance.Restore(certificate, s.Chain.State().Validators(height))
+	if vote, exists := s.Signer.PrecommitOfHead(); exists {
+		s.attendance.Observe(vote)
+	}
+}
+
+// repeatPrecommit sends a new peer the precommit of this validator for the head. A stored certificate has only the first
+// quorum, so the peer has lost a late precommit if it has restarted.
+func (s *signers) repeatPrecommit(peer types.PublicKey) {
+	if vote, exists := s.Signer.PrecommitOfHead(); exists {
+		s.Links.Send(peer, p2p.KindVote, vote.Encode())
+	}
+}
+
 func (s *signers) startHeight() { s.validators = s.Chain.Next().Validators }
 
 // record returns the first record of a block that is built now.

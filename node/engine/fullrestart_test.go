@@ -1,0 +1,106 @@
+package engine
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/posnet/posnet/node/internal/attendance"
+	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/test/testchain"
+)
+
+func forStakingVersions(t *testing.T, test func(t *testing.T, version uint32)) {
+	for _, version := range []uint32{2, 3} {
+		t.Run(fmt.Sprint("version ", version), func(t *testing.T) { test(t, version) })
+	}
+}
+
+// To the nodes, a revert is a restart of all of them.
+func TestFullRestartChangesNoEpoch(t *testing.T) {
+	const epoch, blocks, noRestart = 4, 6, 0
+
+	// The last validator is too slow for the first quorum, but the weights after the delegation have no quorum without it.
+	history := func(t *testing.T, version uint32, restartAt uint64) (states string) {
+		runSynctest(t, func(t *testing.T) {
+			w := prepareStakingCluster(t, []uint64{300, 300, 300, 300}, manual)
+			w.genesis.ProtocolVersion = version
+			w.genesis.Params.BlockReward = 0 // the winners differ between networks
+			w.nodes[3].links.delay = 50 * time.Millisecond
+			w.startAll()
+			w.send("delegator", &types.Record{
+				Type: types.Delegate, Sender: testchain.Account("delegator"), Validator: w.nodes[3].key(), Amount: 300,
+			})
+
+			for height := uint64(1); height <= blocks; height++ {
+				advanceTime(time.Second)
+				w.mineExactly(1)
+				v := w.standing(3)
+				states += fmt.Sprintf("%d: pending %d, delegated %d, weight %d, signed %d of %d\n",
+					height, v.Pending, v.Delegated, v.Weight, v.Signed, v.Blocks)
+
+				if height == restartAt {
+					w.stopEach()
+					w.startAll()
+				}
+			}
+			if v := w.standing(3); v.Pending > 0 || v.Delegated == 0 {
+				t.Errorf("the delegation is not bonded:\n%s", states)
+			}
+		})
+		return states
+	}
+
+	forStakingVersions(t, func(t *testing.T, version uint32) {
+		want := history(t, version, noRestart)
+		for height := uint64(1); height <= epoch; height++ {
+			if got := history(t, version, height); got != want {
+				t.Errorf("with a restart at height %d:\n%swithout:\n%s", height, got, want)
+			}
+		}
+	})
+}
+
+func (w *testCluster) stopEach() {
+	for i := range w.nodes {
+		w.stop(i)
+	}
+}
+
+// The late validator is in the stored certificate, and the first new block comes long after the start.
+func TestLateValidatorIsNotJailedAfterFullRestart(t *testing.T) {
+	const beforeFirstBlock, late = 30 * time.Second, 40 * time.Second
+
+	forStakingVersions(t, func(t *testing.T, version uint32) {
+		runSynctest(t, func(t *testing.T) {
+			w := prepareStakingCluster(t, fourEqual, onDemand)
+			w.genesis.ProtocolVersion = version
+			w.nodes[2].links.delay = 50 * time.Millisecond
+			w.startAll()
+			w.commitBlocks(3, 0, 1, 2, 3)
+			w.expectIdle()
+
+			_, stored, err := w.nodes[0].chain.Block(w.nodes[0].Head())
+			if err != nil || !attendance.Lists(stored, w.nodes[3].key()) {
+				t.Fatalf("the certificate %+v lacks the late validator: %v", stored, err)
+			}
+
+			w.stopEach()
+			for i := range 3 {
+				w.start(i)
+			}
+			advanceTime(beforeFirstBlock)
+
+			start := time.Now()
+			w.commitBlocks(1, 0, 1, 2)
+			advanceTime(late - time.Since(start))
+			w.commitBlocks(2*testWindow, 0, 1, 2)
+			w.expectNoPenalty(0)
+
+			w.start(3)
+			w.commitBlocks(2*testWindow, 0, 1, 2, 3)
+			w.expectNoPenalty(0)
+			w.expectFullUptime(3)
+		})
+	})
+}
