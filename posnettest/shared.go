@@ -6,10 +6,8 @@ import (
 	"fmt"
 	"os"
 	"runtime"
-	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/posnet/posnet/client"
 )
@@ -20,11 +18,7 @@ type Shared struct {
 	prepared *Network   // its client stays open, because the application under test may have it
 	origin   Checkpoint // the prepared chain, if the network can revert
 	close    func() error
-
-	mu      sync.Mutex
-	users   []testing.TB  // the test whose turn it is, after its parents that also use the network
-	changed chan struct{} // is closed and replaced when a turn ends
-	failure error         // why no further test can use the network
+	turns    *turnQueue
 }
 
 // StartShared starts a network without a test, as in TestMain. Then it calls prepare, unless that is nil. If a method of
@@ -36,9 +30,9 @@ func StartShared(prepare func(*Network) error, with ...Option) (*Shared, error) 
 	}
 
 	setup := setupReporter{result: make(chan error, 1)}
-	s := &Shared{nodes: nodes, prepared: newNetwork(setup, nodes), changed: make(chan struct{})}
+	s := &Shared{nodes: nodes, prepared: newNetwork(setup, nodes), turns: newTurnQueue(nodes.timeout)}
 	s.close = sync.OnceValue(func() error {
-		s.refuse(errors.New("the shared network is closed"))
+		s.turns.refuse(errors.New("the shared network is closed"))
 		s.prepared.disconnect()
 		return errors.Join(s.deleteOrigin(), nodes.stop(), nodes.remove())
 	})
@@ -83,14 +77,15 @@ func (s *Shared) Close() error { return s.close() }
 // prepared state, and the test's checkpoints are deleted. If the test has failed, the logs are printed.
 //
 // Parallel tests take turns, so call t.Parallel before Use. A subtest begins with the state that its parent has made.
+// If the waiting tests fill all slots of -parallel, and the test whose turn it is needs one to continue, Use fails.
 // With Attach under "posnet test", the network cannot go back, and the log of the test says so.
 func (s *Shared) Use(t testing.TB) *Network {
 	t.Helper()
 
-	if err := s.awaitTurn(t); err != nil {
+	isNested, err := s.turns.take(t)
+	if err != nil {
 		t.Fatalf("posnettest: %v", err)
 	}
-	t.Cleanup(s.endTurn)
 
 	n := newNetwork(t, s.nodes)
 	n.isShared = true
@@ -103,7 +98,7 @@ func (s *Shared) Use(t testing.TB) *Network {
 	}
 
 	before := s.origin
-	if s.isNested() {
+	if isNested {
 		before = n.Checkpoint()
 	}
 
@@ -114,7 +109,7 @@ func (s *Shared) Use(t testing.TB) *Network {
 		s.nodes.logFailure(t)
 
 		if err := s.restore(before, n.saved); err != nil {
-			s.refuse(fmt.Errorf("the shared network did not go back after %s: %w", t.Name(), err))
+			s.turns.refuse(fmt.Errorf("the shared network did not go back after %s: %w", t.Name(), err))
 			t.Errorf("posnettest: %v", err)
 		}
 	})
@@ -139,59 +134,6 @@ func (s *Shared) restore(to Checkpoint, saved *sync.Map) error {
 		}
 	}
 	return nil
-}
-
-func (s *Shared) refuse(cause error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-
-	s.failure = cause
-}
-
-// turnTimeout is added to the option Timeout to limit the wait for one other test. If that has called t.Parallel after Use,
-// it is paused until the waiting test ends.
-const turnTimeout = 2 * time.Minute
-
-func (s *Shared) awaitTurn(t testing.TB) error {
-	s.mu.Lock()
-	for len(s.users) > 0 {
-		user := s.users[len(s.users)-1].Name()
-		if strings.HasPrefix(t.Name()+"/", user+"/") {
-			break
-		}
-		changed := s.changed
-		s.mu.Unlock()
-
-		select {
-		case <-changed:
-		case <-time.After(turnTimeout + s.nodes.timeout):
-			return fmt.Errorf("%s keeps the shared network: remove each t.Parallel that follows its Use, or raise the option Timeout", user)
-		}
-		s.mu.Lock()
-	}
-	defer s.mu.Unlock()
-
-	if s.failure == nil {
-		s.users = append(s.users, t)
-	}
-	return s.failure
-}
-
-// isNested reports whether the current turn is within another, as that of a subtest.
-func (s *Shared) isNested() bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-
-	return len(s.users) > 1
-}
-
-func (s *Shared) endTurn() {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-
-	s.users = s.users[:len(s.users)-1]
-	close(s.changed)
-	s.changed = make(chan struct{})
 }
 
 // setupReporter stands in for a test while a shared network is prepared.
