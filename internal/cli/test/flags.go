@@ -48,6 +48,7 @@ func (f *Flags) AddFlags(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringSliceVarP(&f.Files, "filename", "f", nil,
 		"files or directories with tests, networks and snapshots, YAML or JSON; - for standard input")
+	keepPathsWhole(flags.Lookup("filename"))
 	flags.VarP(&f.Output, "output", "o", "print only the tests with their status: json or yaml")
 	flags.StringVar(&f.junit, "junit", "", "write a JUnit report to this file")
 	flags.StringVar(&f.html, "report", "", "write an HTML report with a timeline to this file")
