@@ -1,6 +1,9 @@
 package cli
 
 import (
+	"encoding/json"
+	"fmt"
+	"io"
 	"regexp"
 	"strings"
 	"testing"
@@ -94,6 +97,58 @@ func TestNamesWorkWhereverAnAccountDoes(t *testing.T) {
 		_, err := posnet(t.Context(), append(args, "--url", n.Nodes[0].Addresses().API)...)
 		if err == nil || !strings.Contains(err.Error(), `"zoe" is not an account`) || usage.ExitCode(err) != 2 {
 			t.Errorf("%s with an unknown name: %v", line, err)
+		}
+	}
+}
+
+// warnings returns the standard error of a command line that must succeed.
+func warnings(t *testing.T, n *inprocess.Network, line string) string {
+	t.Helper()
+
+	var stderr strings.Builder
+	root := newRoot("(devel)")
+	root.SetArgs(append(strings.Fields(line), "--url", n.Nodes[0].Addresses().API))
+	root.SetOut(io.Discard)
+	root.SetErr(&stderr)
+
+	must(t, execute(t.Context(), root))
+	return stderr.String()
+}
+
+func TestKeyThatHidesAValidatorIsReported(t *testing.T) {
+	useOwnKeyStore(t)
+	for _, name := range []string{"alice", "zoe"} {
+		_, err := posnet(t.Context(), "key", "new", name)
+		must(t, err)
+	}
+
+	n := startStaking(t, "pool.size >= 1", 200)
+	validator := n.Design.Keys["alice"].Sign.Public().String()
+
+	for _, line := range accountCommands(newRoot("(devel)")) {
+		for name, isHiding := range map[string]bool{"alice": true, "zoe": false} {
+			if got := warnings(t, n, strings.Replace(line, "ACCOUNT", name, 1)); strings.Contains(got, validator) != isHiding {
+				t.Errorf("%s with %s prints %q", line, name, got)
+			}
+		}
+	}
+}
+
+func TestRecordIDAsReceiverIsReported(t *testing.T) {
+	n := startNetwork(t, "pool.size >= 1")
+
+	var id types.Account
+	for id.Kind != types.Keyed || id.Check() != nil { // only half of all ids are valid keys
+		var receipt struct{ ID string }
+		must(t, json.Unmarshal([]byte(mustRun(t, n, "mint dev0 1 -o json")), &receipt))
+		id, _ = types.ParseAccount(receipt.ID)
+	}
+
+	for _, line := range []string{"send --from dev0 --to %s 1", "mint %s 1"} {
+		for receiver, isID := range map[types.Account]bool{id: true, client.AccountOf("shop"): false} {
+			if got := warnings(t, n, fmt.Sprintf(line, receiver)); strings.Contains(got, "Warning:") != isID {
+				t.Errorf("%s with %s prints %q", line, receiver, got)
+			}
 		}
 	}
 }

@@ -32,6 +32,8 @@ const accountHelp = `ACCOUNT can be:
 type accountArgument struct {
 	account   types.Account
 	validator string
+
+	keyName string // of the key that has the account, if the user has named one
 }
 
 // parseAccountArgument needs no node. Keys come before validators, so that a node cannot redirect their names.
@@ -52,7 +54,7 @@ func parseAccountArgument(text string) (accountArgument, error) {
 	key, err := FindKey(text)
 	switch name := cleanName(text); {
 	case err == nil:
-		return accountArgument{account: types.KeyedAccount(key.Public())}, nil
+		return accountArgument{account: types.KeyedAccount(key.Public()), keyName: name}, nil
 	case !errors.Is(err, fs.ErrNotExist):
 		return accountArgument{}, err
 	case types.CheckName(name) == nil:

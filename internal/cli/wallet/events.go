@@ -140,6 +140,7 @@ func (e *eventsCommand) run(cmd *cobra.Command, _ []string) (err error) {
 	defer cancel()
 
 	c.NoteLag(cmd.ErrOrStderr())
+	account.warnOfValidator(cmd, c)
 
 	if e.query.Account, err = account.resolveForQuery(ctx, c); err != nil {
 		return err

@@ -32,6 +32,7 @@ func queryAccount(
 	defer cancel()
 
 	c.NoteLag(cmd.ErrOrStderr())
+	parsed.warnOfValidator(cmd, c)
 
 	account, err := parsed.resolveForQuery(ctx, c)
 	if err != nil {

@@ -154,6 +154,9 @@ func (f *submitFlags) transfer(cmd *cobra.Command, record types.Record, to accou
 		return err
 	}
 
+	to.warnOfValidator(cmd, s.connection)
+	to.warnOfRecordID(cmd, s.connection)
+
 	record.Receiver = cmp.Or(receiver, s.sender)
 	r, err := s.submit(record)
 	if err != nil {
