@@ -17,6 +17,9 @@ type Settings struct {
 	NoWait bool              `json:"noWait,omitempty"` // return when the network has accepted them
 }
 
+// ResetAdvice ends the error for settings that need a new chain.
+const ResetAdvice = "to delete the current one, add --reset to this command"
+
 // SetProgress is a report on settings that the network has accepted.
 type SetProgress struct {
 	State   string   `json:"state"`             // what the change waits for

@@ -108,7 +108,7 @@ func CheckSettings(g *genesis.Genesis, current, next *v1alpha1.PosNetwork) error
 		return err
 	}
 	if changes != "" {
-		return fmt.Errorf("%s: this needs a new chain: to delete the current one, add --reset to this command", changes)
+		return fmt.Errorf("%s: this needs a new chain: %s", changes, localnet.ResetAdvice)
 	}
 
 	onlyPaused := current.Spec

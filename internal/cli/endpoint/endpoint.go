@@ -160,6 +160,7 @@ func (c *Connection) dialNetwork(ctx context.Context) (err error) {
 			best.Client.Close()
 			return otherNameError{err}
 		}
+		flags.warnOfIgnoredList(best.URL, best.Status)
 		flags.WarnOfOtherProject(best.Status)
 	}
 

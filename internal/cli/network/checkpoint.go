@@ -208,6 +208,10 @@ func (f *checkpointFlags) withTarget(run func(target checkpointTarget, name stri
 			return err
 		}
 
+		if changesNetwork(cmd) {
+			f.warnOfEnvironment(cmd, network)
+		}
+
 		target := checkpointTarget{network: network}
 		switch n, err := localnet.Find(cmd.Context(), f.dir, network); {
 		case err == nil:

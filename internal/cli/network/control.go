@@ -100,6 +100,7 @@ func newControl(cmd *cobra.Command, change validatorChange, toRunning bool, resu
 			return err
 		}
 
+		f.warnOfEnvironment(cmd, n.Name)
 		validator = readNodeNames(n.Dir).resolve(validator)
 		if err := change(n, cmd.Context(), validator); err != nil {
 			return err
@@ -195,6 +196,7 @@ is already stopped.`,
 			return err
 		}
 
+		f.warnOfEnvironment(cmd, name)
 		printWarnings(cmd.ErrOrStderr(), localnet.DownWarnings(cmd.Context(), f.dir, name))
 		if err := localnet.Down(cmd.Context(), f.dir, name); err != nil {
 			return err

@@ -42,6 +42,9 @@ func (f *faultFlags) FaultTarget(cmd *cobra.Command) (livefault.Target, error) {
 	if err != nil {
 		return nil, err
 	}
+	if changesNetwork(cmd) {
+		f.warnOfEnvironment(cmd, n.Name)
+	}
 	return n.Faults(), nil
 }
 

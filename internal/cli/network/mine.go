@@ -42,8 +42,8 @@ func (f *mineFlags) Miner(cmd *cobra.Command) (mining.Func, error) {
 
 	if url := os.Getenv("POSNET_URL"); url != "" && !f.isNamed(cmd) && f.scope.Origin != localnet.FromFlag {
 		n, err = findByURL(cmd.Context(), url, f.scope)
-	} else {
-		n, err = localnet.Find(cmd.Context(), f.dir, f.network)
+	} else if n, err = localnet.Find(cmd.Context(), f.dir, f.network); err == nil {
+		f.warnOfEnvironment(cmd, n.Name)
 	}
 	if err != nil {
 		return nil, err
@@ -108,7 +108,7 @@ func findByURL(ctx context.Context, url string, scope localnet.Scope) (*localnet
 	}
 	if i < 0 {
 		return nil, fmt.Errorf("POSNET_URL is not a node of a network that runs in %s: "+
-			"set --dir, or use kubectl posnet mine for a network in a cluster", scope.Dir)
+			"set POSNET_DIR to the directory of that network, or use kubectl posnet mine for a network in a cluster", scope.Dir)
 	}
 
 	return running[i], nil

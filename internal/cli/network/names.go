@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/cli/wallet"
 	"github.com/posnet/posnet/internal/localnet"
@@ -89,6 +90,14 @@ func (f *networkFlags) selectStored(cmd *cobra.Command, args []string) (string, 
 
 	return selectNetwork(f.dir, args)
 }
+
+// warnOfEnvironment precedes each change of a network.
+func (f *networkFlags) warnOfEnvironment(cmd *cobra.Command, name string) {
+	endpoint.WarnOfOtherNetwork(cmd, f.dir, name)
+}
+
+// changesNetwork is for the groups fault and checkpoint.
+func changesNetwork(cmd *cobra.Command) bool { return cmd.Name() != "list" }
 
 // splitValidator parses VALIDATOR or NETWORK/VALIDATOR.
 func splitValidator(arg string) (network, validator string, err error) {

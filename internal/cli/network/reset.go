@@ -68,6 +68,7 @@ func (f *resetFlags) run(cmd *cobra.Command, args []string) error {
 	if err := checkReset(f.scope, name, len(args) > 0 || f.network != ""); err != nil {
 		return err
 	}
+	f.warnOfEnvironment(cmd, name)
 
 	n, err := localnet.Find(cmd.Context(), f.dir, name)
 	if errors.As(err, new(localnet.NotRunningError)) {

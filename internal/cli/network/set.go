@@ -93,6 +93,8 @@ func (f *setFlags) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 
+	f.warnOfEnvironment(cmd, n.Name)
+
 	names := readNodeNames(n.Dir)
 	for _, name := range f.remove {
 		settings.Remove = append(settings.Remove, names.resolve(name))
@@ -135,10 +137,22 @@ func (f *setFlags) apply(cmd *cobra.Command, n *localnet.Network, settings local
 	err := n.Set(cmd.Context(), settings, view.show)
 	switch isInterrupted := err != nil && cmd.Context().Err() != nil; {
 	case isInterrupted && view.isAccepted:
-		return fmt.Errorf("interrupted, but the change continues: %s", view.state)
+		return fmt.Errorf("interrupted, but the change continues: %s%s", view.state, adviseStart(n))
 	case isInterrupted:
 		return errors.New("interrupted: the network may still apply the settings")
 	}
 
+	if _, isHosted := localnet.Host(cmd.Context()); isHosted && err != nil { // the helpers for tests pass no flags
+		return errors.New(strings.Replace(err.Error(), localnet.ResetAdvice, "start a network that has these settings in its spec", 1))
+	}
+
 	return err
+}
+
+// adviseStart completes the state of a change if all nodes are stopped. The state then names no validator.
+func adviseStart(n *localnet.Network) string {
+	if n.URL != "" || len(n.Nodes) == 0 {
+		return ""
+	}
+	return fmt.Sprintf(`: no node is running, so run "%s"`, n.Lines().Command("start", n.Nodes[0].Name))
 }
