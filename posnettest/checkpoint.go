@@ -13,17 +13,10 @@ type Checkpoint struct {
 func (n *Network) Checkpoint() Checkpoint {
 	n.t.Helper()
 
-	var saved struct {
-		Checkpoint
-		Warnings []string
-	}
+	var saved Checkpoint
 	n.decode("checkpoint", n.change("checkpoint", "save", "--output=json"), &saved)
 	n.saved.Store(saved.Name, true)
-
-	for _, warning := range saved.Warnings {
-		n.t.Logf("posnettest: %s", warning)
-	}
-	return saved.Checkpoint
+	return saved
 }
 
 // Revert goes back to a checkpoint, which stays available. It ends all faults, and drops the records that wait.
@@ -36,6 +29,7 @@ func (n *Network) Revert(to Checkpoint) {
 		n.endCalls(client.ErrReverted)
 	}
 	n.change("revert", "--", to.Name)
+	n.refresh()
 }
 
 // DeleteCheckpoint frees the disk space of a checkpoint. The chain stays as it is.

@@ -1,6 +1,9 @@
 package posnettest
 
-import "testing"
+import (
+	"testing"
+	"time"
+)
 
 // ReportingTo returns the same network, whose methods fail another test.
 func (n *Network) ReportingTo(t testing.TB) *Network {
@@ -16,3 +19,6 @@ func (n *Network) RunningCalls() int {
 
 	return len(n.calls.running)
 }
+
+// LimitCommands replaces the minute that methods such as Set get at least.
+func (n *Network) LimitCommands(limit time.Duration) { n.nodes.commandTimeout = limit }

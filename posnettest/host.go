@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"net"
@@ -13,6 +14,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 )
 
 // commandHost is a posnet up that runs commands itself, which saves the start of a process.
@@ -25,29 +27,34 @@ type commandHost struct {
 // findHost returns a host without commands if the program is too old for them.
 func findHost(info networkInfo) (commandHost, error) {
 	h := commandHost{commands: info.Commands}
-	if len(h.commands) == 0 {
-		return h, nil
-	}
 
 	text, err := os.ReadFile(filepath.Join(info.Dir, "control.json"))
 	if err == nil {
 		err = json.Unmarshal(text, &h)
+	}
+	if err != nil && len(h.commands) == 0 {
+		return commandHost{}, nil
 	}
 	return h, err
 }
 
 func (h commandHost) runs(command string) bool { return slices.Contains(h.commands, command) }
 
-// run is like exec.Cmd.Run. If ctx ends, it interrupts the command, and still waits for its end.
-func (h commandHost) run(ctx context.Context, args []string, stdout, stderr io.Writer) error {
+// request sends a method and a path. If ctx ends, it interrupts the request, and still waits for the response.
+func (h commandHost) request(ctx context.Context, target string, result any) error {
 	conn, err := new(net.Dialer).DialTCP(ctx, "tcp", netip.AddrPort{}, h.Address)
 	if err != nil {
 		return fmt.Errorf("the network does not respond: %w", err)
 	}
 	defer conn.Close()
 
-	fmt.Fprintf(conn, "POST /run?%s HTTP/1.0\r\nAuthorization: Bearer %s\r\n\r\n", url.Values{"arg": args}.Encode(), h.Token)
-	stop := context.AfterFunc(ctx, func() { _ = conn.CloseWrite() }) // fails only if the command has ended
+	fmt.Fprintf(conn, "%s HTTP/1.0\r\nAuthorization: Bearer %s\r\n\r\n", target, h.Token)
+	stop := context.AfterFunc(ctx, func() { // these calls fail only if the request has ended
+		_ = conn.CloseWrite()
+		if errors.Is(ctx.Err(), context.DeadlineExceeded) { // the test fails anyway, and the process may be suspended
+			_ = conn.SetReadDeadline(time.Now().Add(interruptTimeout))
+		}
+	})
 	defer stop()
 
 	response, err := http.ReadResponse(bufio.NewReader(conn), nil)
@@ -56,12 +63,20 @@ func (h commandHost) run(ctx context.Context, args []string, stdout, stderr io.W
 	}
 	defer response.Body.Close()
 
+	if err := json.NewDecoder(response.Body).Decode(result); err != nil {
+		return fmt.Errorf("the network does not respond: %w", err)
+	}
+	return nil
+}
+
+// run is like exec.Cmd.Run. If ctx ends, it interrupts the command, and still waits for its end.
+func (h commandHost) run(ctx context.Context, args []string, stdout, stderr io.Writer) error {
 	var result struct {
 		Stdout, Stderr string
 		ExitCode       int
 	}
-	if err := json.NewDecoder(response.Body).Decode(&result); err != nil {
-		return fmt.Errorf("the network does not respond: %w", err)
+	if err := h.request(ctx, "POST /run?"+url.Values{"arg": args}.Encode(), &result); err != nil {
+		return err
 	}
 
 	fmt.Fprint(stderr, result.Stderr)
@@ -70,6 +85,18 @@ func (h commandHost) run(ctx context.Context, args []string, stdout, stderr io.W
 		return fmt.Errorf("exit status %d", result.ExitCode)
 	}
 	return nil
+}
+
+// infoTimeout limits a request that takes a millisecond.
+const infoTimeout = 30 * time.Second
+
+// info returns the current nodes.
+func (h commandHost) info() (info networkInfo, err error) {
+	ctx, cancel := context.WithTimeout(context.Background(), infoTimeout)
+	defer cancel()
+
+	err = h.request(ctx, "GET /info", &info)
+	return info, err
 }
 
 // findSurroundingUp returns the "posnet up -- COMMAND" that runs this process, if it has the nodes with these URLs.

@@ -8,50 +8,99 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 )
 
 // nodes is the part of a network that belongs to no test.
 type nodes struct {
-	urls, names []string
-	timeout     time.Duration
+	timeout        time.Duration // of waits
+	commandTimeout time.Duration
 
 	posnet  commandLine
 	process *process // nil if the tests have attached to the network
 	dataDir string   // known only if canRevert
+
+	mu          sync.Mutex
+	urls, names []string
 }
 
-func startNodes(with []Option) (*nodes, error) {
+func startNodes(with []Option, log reporter) (*nodes, error) {
 	o, err := newOptions(with)
 	if err != nil {
 		return nil, err
 	}
 
-	n := &nodes{posnet: commandLine{program: o.program}, timeout: o.timeout}
+	n := &nodes{
+		posnet:  commandLine{program: o.program, reported: new(sync.Map)},
+		timeout: o.timeout, commandTimeout: max(o.timeout, defaultTimeout),
+	}
 	if o.attach && os.Getenv("POSNET_URLS") != "" {
-		n.attach()
-	} else if err := n.start(o); err != nil {
-		return nil, errors.Join(err, n.stop(), n.remove())
+		err = n.attach()
+	} else {
+		err = n.start(o, log)
+	}
+
+	if err != nil {
+		return nil, errors.Join(err, n.stop(log), n.remove())
 	}
 	return n, nil
 }
 
-func (n *nodes) attach() {
+func (n *nodes) attach() error {
 	n.urls = readList("POSNET_URLS")
 	n.names = readList("POSNET_VALIDATORS")
-
-	if info, host, isFound := findSurroundingUp(n.urls); isFound {
-		n.posnet.host = host
-		n.dataDir = info.Dir
+	if len(n.urls) == 0 {
+		return errors.New("POSNET_URLS has no address: list the nodes, or unset it")
 	}
+
+	// The address selects the network of mine. posnet test passes the node that its faults disturb least.
+	n.posnet.url = n.urls[max(0, slices.Index(n.urls, os.Getenv("POSNET_URL")))]
+
+	info, host, isFound := findSurroundingUp(n.urls)
+	if !isFound {
+		return nil
+	}
+
+	n.posnet.host = host
+	n.dataDir = info.Dir
+	_ = n.refresh() // an earlier process may have changed them; a container may not reach posnet up, and needs no commands
+	return nil
+}
+
+// addresses returns the URLs and the names of the nodes.
+func (n *nodes) addresses() (urls, names []string) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+
+	return slices.Clone(n.urls), slices.Clone(n.names)
+}
+
+// refresh reads the addresses again, after a command that can add or remove nodes.
+func (n *nodes) refresh() error {
+	if !n.posnet.host.Address.IsValid() {
+		return nil
+	}
+
+	info, err := n.posnet.host.info()
+	if err != nil || len(info.Nodes) == 0 { // the nodes of a hibernated network come back
+		return err
+	}
+
+	n.mu.Lock()
+	defer n.mu.Unlock()
+
+	n.urls = info.urls()
+	n.names = info.names()
+	return nil
 }
 
 func readList(variable string) []string {
 	return strings.FieldsFunc(os.Getenv(variable), func(r rune) bool { return r == ',' })
 }
 
-func (n *nodes) start(o options) error {
+func (n *nodes) start(o options, log reporter) error {
 	program, err := findProgram(o.program)
 	if err != nil {
 		return err
@@ -65,9 +114,10 @@ func (n *nodes) start(o options) error {
 	if dir, err = filepath.Abs(dir); err != nil {
 		return err
 	}
-	n.posnet = commandLine{program: program, dir: dir}
+	n.posnet.program = program
+	n.posnet.dir = dir
 
-	files, err := o.manifestFiles(n.posnet)
+	files, err := o.manifestFiles(n.posnet, log)
 	if err != nil {
 		return err
 	}
@@ -78,9 +128,7 @@ func (n *nodes) start(o options) error {
 	info := n.process.info
 	n.dataDir = info.Dir
 	n.urls = info.urls()
-	for _, node := range info.Nodes {
-		n.names = append(n.names, node.Name)
-	}
+	n.names = info.names()
 
 	n.posnet.host, err = findHost(info)
 	return err
@@ -93,7 +141,7 @@ func (n *nodes) checkAllowed(command string) error {
 
 	advice := "put faults into the PosTest, or remove the option Attach"
 	if slices.Contains([]string{"checkpoint", "revert", "set"}, command) {
-		advice = "posnet test forbids it, and posnet up is too old before 0.6.0: check CanRevert, or remove the option Attach"
+		advice = `run the tests with "posnet up -- COMMAND" of 0.6.0 or later, check CanRevert, or remove the option Attach`
 	}
 	return fmt.Errorf("cannot run posnet %s, because the test has attached to the network of POSNET_URLS: %s", command, advice)
 }
@@ -119,18 +167,29 @@ func (n *nodes) logFailure(t testing.TB) {
 		return
 	}
 
-	logs, err := n.posnet.run(context.Background(), "logs", "--tail", maxLogLines)
+	out, err := n.posnet.run(context.Background(), t, "logs", "--tail", maxLogLines)
+	logs := strings.TrimSpace(out.stdout)
 	if err != nil {
 		logs = err.Error()
 	}
 	t.Logf("the last lines of the network's logs:\n%s", logs)
 }
 
-func (n *nodes) stop() error {
+// stop logs the warnings of posnet up that no other command has repeated.
+func (n *nodes) stop(log reporter) error {
 	if n.process == nil {
 		return nil
 	}
-	return n.process.stop()
+	if err := n.process.stop(); err != nil {
+		return err
+	}
+
+	for _, warning := range findWarnings(n.process.stderr.String()) {
+		if _, isReported := n.posnet.reported.LoadOrStore(warning, true); !isReported {
+			log.Logf("posnettest: %s", warning)
+		}
+	}
+	return nil
 }
 
 // remove deletes the temporary directory. An attached network has none.

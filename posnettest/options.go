@@ -45,11 +45,14 @@ func Program(path string) Option { return func(o *options) { o.program = path } 
 // Under "posnet test", Set and checkpoints fail, too: see [Network.CanRevert].
 func Attach() Option { return func(o *options) { o.attach = true } }
 
-// Timeout limits WaitHeight and WaitEvent. The default is one minute.
+const defaultTimeout = time.Minute
+
+// Timeout limits WaitHeight and WaitEvent. The default is one minute. It also limits the methods that change the network,
+// such as Set and Start, but these get at least a minute. Mine has no limit.
 func Timeout(limit time.Duration) Option { return func(o *options) { o.timeout = limit } }
 
 func newOptions(with []Option) (options, error) {
-	o := options{timeout: time.Minute}
+	o := options{timeout: defaultTimeout}
 	for _, option := range with {
 		if option != nil {
 			option(&o)
@@ -75,7 +78,7 @@ func (o options) check() error {
 }
 
 // manifestFiles returns the files for posnet up. It writes those that do not exist yet to the directory of the network.
-func (o options) manifestFiles(posnet commandLine) (files []string, err error) {
+func (o options) manifestFiles(posnet commandLine, log reporter) (files []string, err error) {
 	for _, file := range o.files {
 		path, err := filepath.Abs(file)
 		if err != nil {
@@ -97,7 +100,7 @@ func (o options) manifestFiles(posnet commandLine) (files []string, err error) {
 		for _, spec := range o.specs {
 			args = append(args, "--spec="+spec)
 		}
-		_, err = posnet.run(context.Background(), append(args, "--", cmp.Or(o.sample, "dev"))...)
+		_, err = posnet.run(context.Background(), log, append(args, "--", cmp.Or(o.sample, "dev"))...)
 	default:
 		return files, nil
 	}

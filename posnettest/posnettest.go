@@ -18,6 +18,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"log/slog"
 	"os"
@@ -26,6 +27,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/node/types"
@@ -35,11 +37,12 @@ import (
 const maxLogLines = "200"
 
 // Network is a running network. If a method fails, it ends the test that was passed to Start or Use, so call methods from
-// the goroutine of that test.
+// the goroutine of that test. The log of the test gets the warnings of the commands that the methods run.
 type Network struct {
 	// Client uses all nodes. Reset replaces it.
 	Client *client.Network
-	// URLs are those of the client APIs, in the order of the manifest. They never change.
+	// URLs are those of the client APIs, in the order of the manifest. Only a Set that adds or removes nodes changes them,
+	// and the Revert or Reset that undoes it.
 	URLs []string
 	// Validators are the names of the nodes, in the same order.
 	Validators []string
@@ -72,7 +75,7 @@ func (a Account) LogValue() slog.Value { return slog.StringValue(a.Address.Strin
 func Start(t testing.TB, with ...Option) *Network {
 	t.Helper()
 
-	nodes, err := startNodes(with)
+	nodes, err := startNodes(with, t)
 	if err != nil {
 		t.Fatalf("posnettest: %v", err)
 	}
@@ -82,7 +85,7 @@ func Start(t testing.TB, with ...Option) *Network {
 		n.calls.close()
 		n.disconnect()
 
-		if err := nodes.stop(); err != nil {
+		if err := nodes.stop(t); err != nil {
 			t.Errorf("posnettest: %v", err)
 		}
 		nodes.logFailure(t)
@@ -90,26 +93,48 @@ func Start(t testing.TB, with ...Option) *Network {
 			t.Errorf("posnettest: %v", err)
 		}
 	})
-	n.connect()
+	n.connect(anyNetwork)
 
 	return n
 }
 
 func newNetwork(t reporter, nodes *nodes) *Network {
-	return &Network{
-		URLs: slices.Clone(nodes.urls), Validators: slices.Clone(nodes.names),
-		t: t, nodes: nodes, calls: newCallTable(), saved: new(sync.Map),
-	}
+	n := &Network{t: t, nodes: nodes, calls: newCallTable(), saved: new(sync.Map)}
+	n.URLs, n.Validators = nodes.addresses()
+	return n
 }
 
-func (n *Network) connect() {
+// anyNetwork is the id with which a client accepts the network that it finds.
+var anyNetwork types.Hash
+
+func (n *Network) connect(id types.Hash) {
 	n.t.Helper()
 
-	c, err := client.Connect(context.Background(), n.URLs, client.NetworkOptions{})
+	discover := func(context.Context) ([]string, error) {
+		urls, _ := n.nodes.addresses()
+		return urls, nil
+	}
+
+	c, err := client.Connect(context.Background(), nil, client.NetworkOptions{ID: id, Discover: discover})
 	if err != nil {
 		n.t.Fatalf("posnettest: %v", err)
 	}
 	n.Client = c
+}
+
+// refresh follows a command that can add or remove nodes.
+func (n *Network) refresh() {
+	n.t.Helper()
+
+	if err := n.nodes.refresh(); err != nil {
+		n.t.Fatalf("posnettest: cannot read the addresses of the nodes: %v", err)
+	}
+
+	// Other goroutines may read the fields, so they are written only if they differ.
+	if urls, names := n.nodes.addresses(); !slices.Equal(urls, n.URLs) || !slices.Equal(names, n.Validators) {
+		n.URLs = urls
+		n.Validators = names
+	}
 }
 
 func (n *Network) disconnect() {
@@ -140,33 +165,61 @@ func (n *Network) endCalls(cause error) {
 	n.calls.end(cause)
 }
 
-func (n *Network) run(ctx context.Context, args ...string) string {
+func (n *Network) run(ctx context.Context, args ...string) output {
 	n.t.Helper()
 
-	out, err := n.nodes.posnet.run(ctx, args...)
-	if cause := context.Cause(ctx); cause != nil {
+	n.checkIdentity(ctx, args[0])
+	out, err := n.nodes.posnet.run(ctx, n.t, args...)
+
+	switch cause := context.Cause(ctx); {
+	case errors.Is(cause, context.DeadlineExceeded):
+		if err != nil {
+			n.t.Fatalf("posnettest: no result within %v: %v", n.nodes.commandTimeout, err)
+		}
+	case cause != nil:
 		n.t.Fatalf("posnettest: posnet %s has ended: %v", args[0], cause)
-	}
-	if err != nil {
+	case err != nil:
 		n.t.Fatalf("posnettest: %v", err)
 	}
 	return out
 }
 
-func (n *Network) decode(command, out string, result any) {
+// identityTimeout limits the check of the id. If no node responds, the command finds out why.
+const identityTimeout = 3 * time.Second
+
+// checkIdentity fails if an attached network has been replaced, as by the posnet reset of its owner.
+func (n *Network) checkIdentity(ctx context.Context, command string) {
 	n.t.Helper()
 
-	if err := json.Unmarshal([]byte(out), result); err != nil {
+	if n.nodes.process != nil {
+		return
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, identityTimeout)
+	defer cancel()
+
+	if _, err := n.Client.Balance(ctx, types.Genesis); errors.Is(err, client.ErrOtherNetwork) {
+		n.t.Fatalf("posnettest: cannot run posnet %s: %v: run the tests again, and do not reset the network meanwhile", command, err)
+	}
+}
+
+func (n *Network) decode(command string, out output, result any) {
+	n.t.Helper()
+
+	if err := json.Unmarshal([]byte(out.stdout), result); err != nil {
 		n.t.Fatalf("posnettest: cannot read the result of posnet %s: %v: %s", command, err, out)
 	}
 }
 
 // change runs a command that only the owner of a network may use.
-func (n *Network) change(args ...string) string {
+func (n *Network) change(args ...string) output {
 	n.t.Helper()
 
 	ctx, finish := n.begin()
 	defer finish()
+
+	ctx, cancel := context.WithTimeout(ctx, n.nodes.commandTimeout)
+	defer cancel()
 
 	n.checkCommand(args...)
 	return n.run(ctx, args...)
@@ -204,14 +257,15 @@ func (n *Network) Fault(arguments string) string {
 	if len(words) == 0 {
 		n.t.Fatalf(`posnettest: the fault is empty: use one such as "partition alice,bob"`)
 	}
-	return n.change(append([]string{"fault"}, words...)...)
+	return n.change(append([]string{"fault"}, words...)...).String()
 }
 
 // Set merges settings into the spec, such as "builder: {when: manual}", and waits until they are in effect.
-// Revert and Reset undo them.
+// Revert and Reset undo them. If the change waits for a stopped validator, Set fails after a minute: see [Timeout].
 func (n *Network) Set(yaml string) {
 	n.t.Helper()
 	n.change("set", "--", yaml)
+	n.refresh()
 }
 
 // Stop kills a validator. It is offline until Start.
@@ -239,5 +293,6 @@ func (n *Network) Reset() {
 	n.endCalls(fmt.Errorf("%w: %w", client.ErrClosed, client.ErrOtherNetwork))
 	n.Client.Close()
 	n.change("reset")
-	n.connect()
+	n.refresh()
+	n.connect(anyNetwork)
 }

@@ -13,10 +13,10 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"sync"
 	"syscall"
+	"time"
 )
 
 const installHint = `run "go get -tool github.com/posnet/posnet/cmd/posnet", or put the program into the PATH`
@@ -63,8 +63,11 @@ var defaultProgram = sync.OnceValues(func() (string, error) {
 // commandLine runs the posnet commands of one network.
 type commandLine struct {
 	program string // for findProgram
-	dir     string // of the test's own network; empty: the environment selects the network
+	dir     string // of the test's own network
+	url     string // of a node of the attached network
 	host    commandHost
+
+	reported *sync.Map // has the warnings of its commands as keys
 }
 
 // command runs in the directory of the network, so that no posnet.yaml or POSNET_DIR of the user has an effect.
@@ -77,8 +80,9 @@ func (c commandLine) command(ctx context.Context, args ...string) (*exec.Cmd, er
 	cmd := exec.CommandContext(ctx, program, args...)
 	if c.dir != "" {
 		cmd.Dir = c.dir
-		cmd.Env = append(cmd.Environ(), "POSNET_DIR=", "POSNET_URL=")
+		cmd.Env = append(cmd.Environ(), "POSNET_DIR=", "POSNET_URLS=")
 	}
+	cmd.Env = append(cmd.Environ(), "POSNET_URL="+c.url)
 	return cmd, nil
 }
 
@@ -87,16 +91,23 @@ func (c commandLine) isInterruptible(command string) bool {
 	return command == "mine" || (command == "set" && c.host.runs(command))
 }
 
-// run returns the output of a command. That includes its warnings, unless it is JSON.
-func (c commandLine) run(ctx context.Context, args ...string) (string, error) {
-	if !c.isInterruptible(args[0]) {
-		ctx = context.WithoutCancel(ctx)
-	}
+// output is what a command has printed.
+type output struct{ stdout, stderr string }
 
-	var stdout, stderr bytes.Buffer
-	warnings := &stdout
-	if slices.Contains(args, "--output=json") {
-		warnings = &stderr
+func (o output) String() string { return strings.TrimSpace(o.stderr + o.stdout) }
+
+// run logs the warnings of a command that succeeds. The deadline of ctx interrupts every command.
+func (c commandLine) run(ctx context.Context, log reporter, args ...string) (output, error) {
+	log.Helper()
+
+	if !c.isInterruptible(args[0]) {
+		deadline, hasDeadline := ctx.Deadline()
+		ctx = context.WithoutCancel(ctx)
+		if hasDeadline {
+			var cancel context.CancelFunc
+			ctx, cancel = context.WithDeadline(ctx, deadline)
+			defer cancel()
+		}
 	}
 
 	run := c.spawn
@@ -104,11 +115,27 @@ func (c commandLine) run(ctx context.Context, args ...string) (string, error) {
 		run = c.host.run
 	}
 
-	if err := run(ctx, args, &stdout, warnings); err != nil {
-		text := strings.TrimSpace(stdout.String() + stderr.String())
-		return "", c.explain(args, err, text)
+	var stdout, stderr strings.Builder
+	err := run(ctx, args, &stdout, &stderr)
+	out := output{stdout.String(), stderr.String()}
+	if err != nil {
+		return out, c.explain(args, err, out.String())
 	}
-	return strings.TrimSpace(stdout.String()), nil
+
+	for _, warning := range findWarnings(out.stderr) {
+		c.reported.Store(warning, true)
+		log.Logf("posnettest: %s", warning)
+	}
+	return out, nil
+}
+
+func findWarnings(stderr string) (warnings []string) {
+	for line := range strings.Lines(stderr) {
+		if strings.HasPrefix(line, "Warning:") {
+			warnings = append(warnings, strings.TrimSpace(line))
+		}
+	}
+	return warnings
 }
 
 // missingFeature matches the error of a program that lacks a command or a flag that this package needs.
@@ -138,12 +165,22 @@ func checkSize(args []string) error {
 	return nil
 }
 
+// interruptTimeout is the time after which an interrupted command is killed.
+const interruptTimeout = 5 * time.Second
+
 func (c commandLine) spawn(ctx context.Context, args []string, stdout, stderr io.Writer) error {
 	cmd, err := c.command(ctx, args...)
 	if err != nil {
 		return err
 	}
 
+	cmd.Cancel = func() error { // after an interrupt, the command says what it was waiting for
+		if cmd.Process.Signal(os.Interrupt) == nil {
+			return nil
+		}
+		return cmd.Process.Kill() // Windows has no interrupt
+	}
+	cmd.WaitDelay = interruptTimeout
 	cmd.Stdout = stdout
 	cmd.Stderr = stderr
 	return cmd.Run()
@@ -165,6 +202,13 @@ func (i networkInfo) urls() (urls []string) {
 		urls = append(urls, node.URL)
 	}
 	return urls
+}
+
+func (i networkInfo) names() (names []string) {
+	for _, node := range i.Nodes {
+		names = append(names, node.Name)
+	}
+	return names
 }
 
 // process is a posnet up that ends with its standard input.

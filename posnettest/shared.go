@@ -16,6 +16,7 @@ import (
 type Shared struct {
 	nodes    *nodes
 	prepared *Network   // its client stays open, because the application under test may have it
+	found    Checkpoint // the chain before the preparation, if the network is attached and can revert
 	origin   Checkpoint // the prepared chain, if the network can revert
 	close    func() error
 	turns    *turnQueue
@@ -24,17 +25,17 @@ type Shared struct {
 // StartShared starts a network without a test, as in TestMain. Then it calls prepare, unless that is nil. If a method of
 // the Network fails there, StartShared returns the error. The network ends with Close, or with the test program.
 func StartShared(prepare func(*Network) error, with ...Option) (*Shared, error) {
-	nodes, err := startNodes(with)
+	setup := setupReporter{result: make(chan error, 1)}
+	nodes, err := startNodes(with, setup)
 	if err != nil {
 		return nil, fmt.Errorf("posnettest: %w", err)
 	}
 
-	setup := setupReporter{result: make(chan error, 1)}
 	s := &Shared{nodes: nodes, prepared: newNetwork(setup, nodes), turns: newTurnQueue(nodes.timeout)}
 	s.close = sync.OnceValue(func() error {
-		s.turns.refuse(errors.New("the shared network is closed"))
+		wasUsed := s.turns.refuse(errors.New("the shared network is closed"))
 		s.prepared.disconnect()
-		return errors.Join(s.deleteOrigin(), nodes.stop(), nodes.remove())
+		return errors.Join(s.detach(wasUsed), nodes.stop(setup), nodes.remove())
 	})
 
 	err = setup.run(func() error { return s.setUp(prepare) })
@@ -47,8 +48,11 @@ func StartShared(prepare func(*Network) error, with ...Option) (*Shared, error) 
 }
 
 func (s *Shared) setUp(prepare func(*Network) error) error {
-	s.prepared.connect()
+	s.prepared.connect(anyNetwork)
 	if prepare != nil {
+		if s.nodes.process == nil && s.prepared.CanRevert() {
+			s.found = s.prepared.Checkpoint()
+		}
 		if err := prepare(s.prepared); err != nil {
 			return err
 		}
@@ -57,20 +61,27 @@ func (s *Shared) setUp(prepare func(*Network) error) error {
 	if s.prepared.CanRevert() {
 		s.origin = s.prepared.Checkpoint()
 	}
+	if prepare == nil {
+		s.found = s.origin
+	}
 	return nil
 }
 
-// deleteOrigin cleans up an attached network, which outlasts the tests.
-func (s *Shared) deleteOrigin() error {
-	if s.nodes.process != nil || !s.nodes.hasCheckpoint(s.origin.Name) {
+// detach cleans up an attached network, which outlasts the tests. If no test has used it, the preparation stays: the
+// program may have run only to seed the chain.
+func (s *Shared) detach(wasUsed bool) error {
+	if s.nodes.process != nil || !s.nodes.hasCheckpoint(s.found.Name) {
 		return nil
 	}
+	if wasUsed {
+		return s.restore(s.found, s.prepared)
+	}
 
-	_, err := s.nodes.posnet.run(context.Background(), "checkpoint", "delete", "--", s.origin.Name)
-	return err
+	return s.deleteCheckpoints(s.prepared.t, func(name string) bool { return name == s.found.Name || name == s.origin.Name })
 }
 
-// Close stops and deletes the network, unless the tests have attached to it.
+// Close stops and deletes the network. An attached network keeps running. If a test has used it, it goes back to the state in
+// which StartShared has found it.
 func (s *Shared) Close() error { return s.close() }
 
 // Use returns the network for one test, with a client of its own. At the end of the test, the network goes back to the
@@ -89,7 +100,7 @@ func (s *Shared) Use(t testing.TB) *Network {
 
 	n := newNetwork(t, s.nodes)
 	n.isShared = true
-	n.connect()
+	n.connect(s.prepared.Client.ID())
 	t.Cleanup(n.disconnect)
 
 	if !n.CanRevert() {
@@ -108,7 +119,7 @@ func (s *Shared) Use(t testing.TB) *Network {
 		n.disconnect()
 		s.nodes.logFailure(t)
 
-		if err := s.restore(before, n.saved); err != nil {
+		if err := s.restore(before, n); err != nil {
 			s.turns.refuse(fmt.Errorf("the shared network did not go back after %s: %w", t.Name(), err))
 			t.Errorf("posnettest: %v", err)
 		}
@@ -116,20 +127,28 @@ func (s *Shared) Use(t testing.TB) *Network {
 	return n
 }
 
-// restore reverts, and deletes the checkpoints whose names are the keys of saved.
-func (s *Shared) restore(to Checkpoint, saved *sync.Map) error {
-	ctx := context.Background()
-
+// restore reverts, and deletes the checkpoints that a user of the network has saved.
+func (s *Shared) restore(to Checkpoint, user *Network) error {
 	s.prepared.endCalls(client.ErrReverted)
-	if _, err := s.nodes.posnet.run(ctx, "revert", "--", to.Name); err != nil {
+	if _, err := s.nodes.posnet.run(context.Background(), user.t, "revert", "--", to.Name); err != nil {
+		return err
+	}
+	if err := s.nodes.refresh(); err != nil {
 		return err
 	}
 
+	return s.deleteCheckpoints(user.t, func(name string) bool {
+		_, isOfUser := user.saved.Load(name)
+		return isOfUser
+	})
+}
+
+func (s *Shared) deleteCheckpoints(log reporter, isSelected func(name string) bool) error {
 	for _, name := range s.nodes.checkpoints() {
-		if _, isOfTest := saved.Load(name); !isOfTest {
+		if !isSelected(name) {
 			continue
 		}
-		if _, err := s.nodes.posnet.run(ctx, "checkpoint", "delete", "--", name); err != nil {
+		if _, err := s.nodes.posnet.run(context.Background(), log, "checkpoint", "delete", "--", name); err != nil {
 			return err
 		}
 	}

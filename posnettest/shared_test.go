@@ -106,6 +106,11 @@ func TestSharedNetworkUnderUp(t *testing.T) {
 	if len(left.Checkpoints) > 0 {
 		t.Errorf("the tests have left %v", left.Checkpoints)
 	}
+
+	balance := posnet.MustRun(t, slices.Concat(up, []string{"--sample=dev", "--", "posnet", "balance", "label:shop"})...)
+	if !strings.HasSuffix("\n"+strings.TrimSpace(balance), "\n0") {
+		t.Errorf("the preparation has stayed in the chain: %s", balance)
+	}
 }
 
 func TestFailedPreparation(t *testing.T) {
