@@ -11,7 +11,7 @@ import (
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
-// TestGoTestExample runs the Go tests of test-your-app.md in a module of their own, with the program in the PATH.
+// TestGoTestExample runs the Go tests of test-in-go.md in a module of their own, with the program in the PATH.
 func TestGoTestExample(t *testing.T) {
 	t.Parallel()
 	suitetest.DependOnSources(t)
@@ -34,7 +34,7 @@ func TestGoTestExample(t *testing.T) {
 		"\nrequire github.com/posnet/posnet v0.0.0\nreplace github.com/posnet/posnet => " + root + "\n"
 	os.WriteFile(filepath.Join(dir, "go.mod"), []byte(module), 0o600)
 	os.WriteFile(filepath.Join(dir, "go.sum"), []byte(read(repositoryDir+"go.sum")), 0o600)
-	for i, block := range words(goBlock, read(docsDir+"test-your-app.md")) {
+	for i, block := range words(goBlock, read(docsDir+"test-in-go.md")) {
 		os.WriteFile(filepath.Join(dir, fmt.Sprintf("example%d_test.go", i)), []byte(block), 0o600)
 	}
 	if err := os.Symlink(buildPosnet(t), filepath.Join(dir, "posnet")); err != nil {
