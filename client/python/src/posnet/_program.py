@@ -60,7 +60,7 @@ class Program:
         self._host = None if directory else find_surrounding_up()  # an older program, and posnet test, have none
         self._env = dict(os.environ)
         if directory:
-            self._env.update(POSNET_DIR="", POSNET_URL="", POSNET_DISPOSABLE_DIR=str(directory))
+            self._env.update(POSNET_DIR="", POSNET_URL="", POSNET_URLS="", POSNET_DISPOSABLE_DIR=str(directory))
 
     def is_hosted(self, command: str) -> bool:
         return self._host is not None and command in self._host.commands
