@@ -130,6 +130,21 @@ func TestFetchesPrunedChanges(t *testing.T) {
 	}
 }
 
+// Pruning never examines the changes below its mark.
+func TestMarkFallsWithTheFirstPage(t *testing.T) {
+	f := newFixture(t, archive)
+	f.pruneChanges()
+	f.tamperPiece = tamperChanges(func(list changes) changes { return list[:1] })
+
+	for stored := len(f.changeHeights()); len(f.changeHeights()) == stored; f.work(0) {
+		f.work(0)
+		f.respond()
+	}
+	if marked, err := f.chain.LastUnprovenHeight(); err != nil || marked > f.changeHeights()[0] {
+		t.Errorf("the changes are %v, and the mark is at %d: %v", f.changeHeights(), marked, err)
+	}
+}
+
 func TestFetchedChangesArePrunedAgain(t *testing.T) {
 	f := newFixture(t, archive)
 	f.pruneChanges()
