@@ -21,12 +21,6 @@ const missingFeature = /unknown flag: --(tethered|spec|output)|unknown command "
 /** These commands wait for blocks or validators, which may never come. mine fails by itself on a halted chain. */
 const waitingCommands = ["set", "start"];
 
-/** The advice of these messages names a flag that the helper lacks. */
-const remedies = [
-  { pattern: /add --reset/, advice: "in a test, pass these settings to startNetwork, in the option spec" },
-  { pattern: /POSNET_URL is not a node/, advice: "in a test, set POSNET_DIR to the directory of that network" },
-];
-
 /** @param {string} message */
 export const warn = (message) => process.emitWarning(message, "PosnetWarning");
 
@@ -113,8 +107,7 @@ export class Program {
     const isTooOld = command !== "fault" && missingFeature.test(messages); // the words of a fault are the user's
     if (isTooOld) return new Error(`${this.#file} is too old for ${command}: ${installHint}`);
 
-    const advice = remedies.filter(({ pattern }) => pattern.test(messages)).map((remedy) => remedy.advice);
-    return new Error([`posnet ${command} failed: ${messages}`, ...advice].join("; "));
+    return new Error(`posnet ${command} failed: ${messages}`);
   }
 
   /** @param {string[]} args */

@@ -38,9 +38,4 @@ describe("commands", { concurrency: true }, () => {
     assert.deepEqual([network.validators, network.urls.length], [["alice"], 1]);
     assert.equal((await client.mint("label:till", 1)).state, "committed");
   });
-
-  test("a fixed setting has advice for a test", async (t) => {
-    const network = await startNetwork(t, { sample: "single" });
-    await assert.rejects(network.set({ faucet: { maxAmount: 5 } }), /startNetwork|option/);
-  });
 });
