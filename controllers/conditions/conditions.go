@@ -107,6 +107,8 @@ func progressing(e *evaluation) metav1.Condition {
 	switch {
 	case e.InvalidSpec != nil:
 		return conditionFalse(e.InvalidSpec.Reason, "%s. Nothing changes until the spec is corrected", strings.TrimRight(e.InvalidSpec.Message, "."))
+	case e.continuesAfterRetry() && e.Progress == "":
+		return conditionTrue(ReasonAPIServerError, "%s", joinMessages(e.Blockers))
 	case e.continuesAfterRetry():
 		return conditionTrue(ReasonAPIServerError, "%s. In progress: %s", joinMessages(e.Blockers), e.Progress)
 	case len(e.Blockers) > 0 && e.Progress != "":
@@ -127,7 +129,8 @@ func progressing(e *evaluation) metav1.Condition {
 // progress. Otherwise Argo CD would take the node that it has stopped for an outage, and fail the sync.
 func (e *evaluation) continuesAfterRetry() bool {
 	needsMoreThanRetry := func(i Issue) bool { return i.Reason != ReasonAPIServerError }
-	isChanging := e.Progress != "" && !e.Paused && !e.isStarting
+	mayAwaitNode := e.wasChanging && len(e.offline) > 0 // a reconcile can fail before it knows what is left to do
+	isChanging := (e.Progress != "" || mayAwaitNode) && !e.Paused && !e.isStarting
 
 	return isChanging && len(e.Blockers) > 0 && !slices.ContainsFunc(e.Blockers, needsMoreThanRetry)
 }

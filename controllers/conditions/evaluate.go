@@ -45,6 +45,7 @@ type evaluation struct {
 
 	unreachable unreachableNodes
 	wasRunning  bool // by the previous status, the network has started, and has not lost its quorum
+	wasChanging bool // the previous status was Progressing, or is that of an earlier spec
 
 	standings []liveness.Standing // in the order of the nodes
 	network   liveness.Network
@@ -68,6 +69,8 @@ func evaluate(o Observation, previous v1alpha1.PosNetworkStatus) *evaluation {
 		e.isStarting = true
 	}
 	e.wasRunning = !e.isStarting && !meta.IsStatusConditionTrue(previous.Conditions, v1alpha1.ConditionQuorumLost)
+	e.wasChanging = previous.ObservedGeneration != o.Generation ||
+		meta.IsStatusConditionTrue(previous.Conditions, v1alpha1.ConditionProgressing)
 	e.unreachable = findUnreachable(o, e.stakes)
 	e.stallMessage = cmp.Or(e.findHalt(), e.findIsolation(), e.findStall())
 	e.acknowledgedFork, e.forkMessage = findForks(o.Nodes, o.AcknowledgedHeight)
