@@ -119,6 +119,30 @@ func TestPodThatTerminatesSlowlyCausesNoStart(t *testing.T) {
 	c.wantWarnings("QuorumLost")
 }
 
+// A replacement deletes the claim, and then the pod. Its process can end before the cache shows that.
+func TestReplacedPodThatStillSeemsReadyIsNotUnreachable(t *testing.T) {
+	for _, isReplaced := range []bool{false, true} {
+		c := newQuietCluster(t)
+		c.advance(time.Minute)
+		if isReplaced {
+			update(c, claimOfD, &corev1.PersistentVolumeClaim{}, func(p *corev1.PersistentVolumeClaim) {
+				p.Finalizers = []string{"kubernetes.io/pvc-protection"}
+			})
+			c.remove(claimOfD, &corev1.PersistentVolumeClaim{})
+		}
+
+		c.poll(1, "d")
+		c.polledNode("d").Issue = "d does not respond: connection refused"
+		c.reconcile()
+
+		if isReplaced {
+			c.wantWarnings()
+		} else {
+			c.wantWarnings(conditions.ReasonUnreachable)
+		}
+	}
+}
+
 func TestStartWithoutAPodHasALimit(t *testing.T) {
 	c := newQuietCluster(t)
 	c.remove("data-alpha-d-0", &corev1.PersistentVolumeClaim{})
