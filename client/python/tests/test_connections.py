@@ -1,5 +1,6 @@
 """Requests share connections, and no caller can tell."""
 
+import http.client
 import json
 import os
 import subprocess
@@ -96,6 +97,21 @@ def test_clients_share_one_connection(gateway, payer, shop):
         Client(gateway.address).transfer(payer, shop, 1, wait=False)
 
     assert len(gateway.ports()) == 1
+
+
+def test_a_tool_that_replaces_the_connection_sees_each_request(gateway, monkeypatch):
+    client = Client(gateway.address)
+    seen = []
+
+    class Recorder(http.client.HTTPConnection):  # as in vcrpy
+        def request(self, method, url, body=None, *args, **options):
+            seen.append(json.loads(body)["op"])
+            super().request(method, url, body, *args, **options)
+
+    monkeypatch.setattr(http.client, "HTTPConnection", Recorder)
+    client.status()
+
+    assert seen == ["status", "status"]  # of the client, and of the gateway
 
 
 def test_an_old_connection_is_replaced(gateway, monkeypatch):

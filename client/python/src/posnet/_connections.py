@@ -6,6 +6,7 @@ No lock guards them, because a fork or a signal handler could find it locked. A 
 from __future__ import annotations
 
 import atexit
+import http.client
 import os
 import socket
 from contextlib import suppress
@@ -60,6 +61,14 @@ class _Connection:
 
 
 _idle: list[_Connection] = []
+
+
+def is_intercepted() -> bool:
+    """Reports whether a tool such as vcrpy has replaced parts of http.client or socket. It must then see each request."""
+    connection = http.client.HTTPConnection
+    parts = [(part, "http.client") for part in (connection, connection.request, connection.send)]
+
+    return any(getattr(part, "__module__", "") != home for part, home in [*parts, (socket.socket, "socket")])
 
 
 def post(url: str, body: bytes, headers: dict[str, str], timeout: float, *, may_repeat: bool) -> tuple[int, bytes]:

@@ -18,7 +18,7 @@ from urllib.request import OpenerDirector, ProxyHandler, Request, build_opener
 from ._address import Address
 from ._arguments import excerpt
 from ._clock import monotonic
-from ._connections import post
+from ._connections import is_intercepted, post
 from ._errors import TEMPORARY, NotFoundError, NotYetError, PosnetError, RejectedError, ResetError, UnreachableError
 from ._process_local import ProcessLocal
 from ._results import JSON
@@ -134,7 +134,7 @@ class Node:
         may_repeat: bool = True,
     ) -> JSON:
         try:
-            if address.is_local and address.http_url.startswith("http:"):
+            if address.is_local and address.http_url.startswith("http:") and not is_intercepted():
                 headers = {"Content-Type": "application/json", **address.headers, **(headers or {})}
                 status, text = post(address.http_url, body.encode(), headers, timeout, may_repeat=may_repeat)
             else:
@@ -146,7 +146,7 @@ class Node:
         return parse_response(address, text, status)
 
     def _post_with_urllib(self, address: Address, body: str, timeout: float, headers: JSON) -> tuple[int, bytes]:
-        """Handles proxies and TLS. Each request has its own connection."""
+        """Handles proxies, TLS and mocks. Each request has its own connection."""
         request = Request(address.http_url, body.encode(), headers)
         for name, value in address.headers.items():
             request.add_unredirected_header(name, value)  # another host must not receive the password
