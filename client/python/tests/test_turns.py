@@ -93,6 +93,7 @@ def test_leave_threads(reverting_network, worker):
     has_begun = threading.Event()
     pool.submit(lambda: (has_begun.set(), later(network.mine)))
     has_begun.wait()
+    pytest.fail("it gives up")
 
 def test_next(reverting_network, worker):
     next_test.set()
@@ -103,10 +104,34 @@ def test_next(reverting_network, worker):
 """
 
 
-def test_the_threads_of_a_past_test_cannot_write(pytester):
+def test_the_threads_of_a_failed_test_cannot_write(pytester):
     pytester.makeconftest(CONFTEST.replace("SCOPE", "session"))
     pytester.makepyfile(THREADS)
-    pytester.runpytest_subprocess("-p", "no:randomly", "-W", "error", timeout=120).assert_outcomes(passed=2)
+    pytester.runpytest_subprocess("-p", "no:randomly", "-W", "error", timeout=120).assert_outcomes(passed=1, failed=1)
+
+
+def test_a_thread_of_a_passed_test_can_serve_later_ones(pytester):
+    pytester.makeconftest(CONFTEST.replace("SCOPE", "session"))
+    pytester.makepyfile("""
+        import queue, threading
+
+        orders, results = queue.Queue(), queue.Queue()
+
+        def serve(client):
+            while True:
+                results.put(client.mint("label:till", orders.get()))
+
+        def test_start(reverting_network):
+            threading.Thread(target=serve, args=[reverting_network.client], daemon=True).start()
+            orders.put(1)
+            results.get(timeout=30)
+
+        def test_use(reverting_network):
+            orders.put(2)
+            results.get(timeout=30)
+            assert reverting_network.client.balance("label:till") == 2
+    """)
+    pytester.runpytest_subprocess("-p", "no:randomly", timeout=120).assert_outcomes(passed=2)
 
 
 def test_a_command_ends_with_the_test_that_a_signal_interrupts(pytester):

@@ -13,7 +13,7 @@ import pytest
 from ._attachment import Attachment
 from ._errors import PosnetError
 from ._layers import Layers, Plan
-from ._turn import Turn
+from ._turn import Turn, failed_tests
 from .testing import Network, _on_attach, _open_networks
 
 _attachment = Attachment()
@@ -141,6 +141,7 @@ class _Isolation:
 
     def pytest_runtest_setup(self, item: pytest.Item) -> None:
         """Runs before pytest's own hook, which sets up the fixtures."""
+        failed_tests.discard(item)  # this can be a rerun
         self.turn = Turn(item)
         self._plan = Plan(item)
         self._item = item if _is_reverting(item) else None
@@ -232,6 +233,7 @@ def pytest_runtest_makereport(item: pytest.Item) -> Generator[None, Any, None]:
     if outcome.excinfo or not outcome.get_result().failed:
         return
 
+    failed_tests.add(item)
     for network in list(_open_networks):
         if not network.is_attached and _may_have_used(item, network):
             outcome.get_result().sections.append(("the last lines of the network's logs", _read_logs(network)))

@@ -6,13 +6,16 @@ import threading
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
 from typing import Any
-from weakref import WeakKeyDictionary
+from weakref import WeakKeyDictionary, WeakSet
 
 from ._writers import abandon_threads
 from .testing import Checkpoint, Network
 
 # The names of the checkpoints that tests have saved, and that a variable still referred to at their end.
 _leftovers: WeakKeyDictionary[Network, set[str]] = WeakKeyDictionary()
+
+# The items whose setup or call has failed in their current run.
+failed_tests: WeakSet[Any] = WeakSet()
 
 
 class Turn:
@@ -45,7 +48,8 @@ class Turn:
         threads = set(threading.enumerate()) - self._other_threads
 
         with self._cleanup:
-            abandon_threads(threads, network.client.network_id, self._item.nodeid, file)
+            if self._item in failed_tests:  # the threads of a passed test can be the application under test
+                abandon_threads(threads, network.client.network_id, self._item.nodeid, file)
             revert()
 
 

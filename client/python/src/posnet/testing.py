@@ -45,6 +45,9 @@ _open_networks: list[Network] = []
 # While prepared_network is set up, the pytest plugin learns of each attached network before it is changed.
 _on_attach: list[Callable[[Network], None]] = []
 
+# Seconds. A short timeout for the start must not fail a set that restarts several validators.
+_MIN_COMMAND_TIMEOUT = 30
+
 
 @dataclass(frozen=True)
 class Checkpoint:
@@ -60,7 +63,7 @@ class Network:
     `sample` names a network of "posnet init", by default dev, and `spec` has settings on top of it. `manifest` (a text)
     and `files` replace both.
     With `attach`, it uses the network in POSNET_URLS instead, if that is set.
-    `timeout` limits the start, and each call of set, fault, stop and start, in seconds.
+    `timeout` limits the start in seconds. It also limits each call of set, fault, stop and start, to at least 30.
     The default `program` is the posnet in the PATH, or else that of this package's platform wheel.
     """
 
@@ -94,7 +97,7 @@ class Network:
 
         self.is_attached = bool(attach and os.environ.get("POSNET_URLS"))
         self.is_closed = False
-        self._timeout = timeout
+        self._timeout = max(timeout, _MIN_COMMAND_TIMEOUT)
         self._was_set = False  # so a revert or a reset can change the list of nodes
 
         # For the pytest plugin.
