@@ -1,4 +1,4 @@
-// Finds out whether anything has happened on a network, apart from the blocks that it makes by itself.
+// Finds out what has happened on a network, apart from the blocks that it makes by itself.
 /** @import { Status } from "posnet-client" */
 import { connect } from "posnet-client";
 
@@ -12,9 +12,20 @@ function growsByItself({ rule, params }) {
 }
 
 /** @param {string} url */
-async function readNode(url) {
+async function readStatus(url) {
   const node = await connect(url, { timeout: connectTimeout });
-  const status = await node.call("status").finally(() => node.close());
+  return node.call("status").finally(() => node.close());
+}
+
+/**
+ * Returns the id of a network, or undefined if its first node does not respond.
+ * @param {string[]} urls
+ */
+export const readNetworkId = (urls) => readStatus(urls[0]).then((status) => status.networkId, () => undefined);
+
+/** @param {string} url */
+async function readNode(url) {
+  const status = await readStatus(url);
 
   const { totals, poolSize, poolQueued, reverts, startedAt, faults } = status;
   const minedHeight = growsByItself(status) ? undefined : status.height;

@@ -1,6 +1,8 @@
 // What the networks of testing.js must close and undo at their end.
 /** @import { OwnNodes, Program } from "./program.js" */
+import { readNetworkId } from "./activity.js";
 import { Flows } from "./flows.js";
+import { newResetError } from "./payments.js";
 import { AttachedNodes, warn } from "./program.js";
 import { Turns } from "./runner.js";
 import { Wait } from "./waits.js";
@@ -51,6 +53,8 @@ export class Fixture {
   #closing;
   /** @type {Promise<Origin | undefined> | undefined} */
   #origin;
+  /** @type {{ urls: string[], id: Promise<string | undefined> } | undefined} Another program can reset that network. */
+  #attached;
   turns = new Turns();
   flows = new Flows();
   /** @type {{ name: string, height: number, activity?: string } | undefined} The checkpoint of the last turn. */
@@ -70,6 +74,28 @@ export class Fixture {
 
     this.#connections.add(connection);
     return connection;
+  }
+
+  /** @param {string[]} urls */
+  noteNetwork(urls) {
+    if (this.nodes instanceof AttachedNodes) this.#attached = { urls, id: readNetworkId(urls) };
+  }
+
+  /**
+   * Runs a command, unless the network has got another id since noteNetwork.
+   * @param {AbortSignal} signal
+   * @param {string[]} args
+   */
+  async run(signal, args) {
+    if (this.#attached) {
+      const [expected, found] = [await this.#attached.id, await readNetworkId(this.#attached.urls)];
+      if (expected && found && found !== expected) {
+        throw newResetError(`${args[0]} is refused, because the network was reset: attach again`);
+      }
+      signal.throwIfAborted();
+    }
+
+    return this.nodes.program.runUntil(signal, args);
   }
 
   disconnect() {

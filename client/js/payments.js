@@ -1,7 +1,7 @@
 // Keeps the calls of a test that has ended off a shared network.
 //
 // A revert ends the current payment of a loop, but with an outcome instead of an error, so the loop would continue in
-// the next test. Therefore a payment that begins during a revert throws, and so does each call of a failed test.
+// the next test. Therefore a payment that begins during a revert throws, and so does each one of a failed test.
 // Code that a passed test has started may call again later, because it can be the application under test.
 /** @import { Network } from "posnet-client" */
 /** @import { Flows } from "./flows.js" */
@@ -40,7 +40,8 @@ export class CallGuard {
       /** @param {unknown[]} args */
       const value = (...args) => {
         const begin = () => Reflect.apply(Object.getPrototypeOf(client)[name], client, args); // a test may replace it
-        return name === "call" ? this.#call(begin, () => false) : this.#pay(begin);
+        const isRead = name === "call" && args[0] !== "merge";
+        return isRead ? this.#read(begin) : this.#pay(begin);
       };
       Object.defineProperty(client, name, { value, writable: true, configurable: true });
     }
@@ -70,6 +71,19 @@ export class CallGuard {
       this.#reverts.delete(revert);
       this.#flows.advance();
     }
+  }
+
+  /**
+   * A read is never refused, because it can be that of a poller of the application. The loop of a failed test must not
+   * leave its epoch by sharing a connection with a later test.
+   * @param {() => Promise<unknown>} begin
+   */
+  #read(begin) {
+    const epoch = this.#flows.current;
+
+    return Promise.resolve(begin()).finally(() => {
+      if (this.#flows.isAbandoned(epoch)) this.#flows.enter(epoch);
+    });
   }
 
   /** @param {() => Promise<unknown>} begin */

@@ -41,6 +41,7 @@ class TestNetwork {
     this.urls = info.nodes.map((node) => node.url);
     this.validators = info.nodes.map((node) => node.name).filter(Boolean); // an older posnet test passes no names
     this.client = this.#connect();
+    fixture.noteNetwork(this.urls);
   }
 
   #connect() {
@@ -72,7 +73,7 @@ class TestNetwork {
     this.#beginChange();
 
     return this.#track(async (signal) => {
-      const output = await this.#fixture.nodes.program.runUntil(signal, ["mine", String(blocks), "--output=json"]);
+      const output = await this.#fixture.run(signal, ["mine", String(blocks), "--output=json"]);
 
       /** @type {{ height: number }} */
       const { height } = JSON.parse(output);
@@ -321,7 +322,7 @@ class TestNetwork {
     this.#checkAllowed(args[0]);
     checkSize(args);
 
-    return this.#track((signal) => this.#fixture.nodes.program.runUntil(signal, args));
+    return this.#track((signal) => this.#fixture.run(signal, args));
   }
 
   /**

@@ -100,7 +100,7 @@ func TestCommandsHideNothing(t *testing.T) {
 	suitetest.FullOnly(t, "waits a minute for the timeout of set")
 	t.Parallel()
 
-	nodeTest.expectPassed(t, mustRun(t, newRunnerDirectory(t), nil, nodeTest.command("commands.test.js")...), 3)
+	nodeTest.expectPassed(t, mustRun(t, newRunnerDirectory(t), nil, nodeTest.command("commands.test.js")...), 4)
 }
 
 func TestLeftoversOfATestStayOffTheChain(t *testing.T) {

@@ -23,6 +23,17 @@ describe("commands", { concurrency: true }, () => {
     await assert.rejects(network.set({ builder: { when: "manual" } }), /timeout after.*alice/s);
   });
 
+  test("an attached helper leaves a network with another id alone", async (t) => {
+    const own = await startNetwork(t, { sample: "single" });
+    const { env } = process;
+    process.env = { ...env, POSNET_URLS: own.urls.join(), POSNET_URL: "", POSNET_UP: "" };
+    const attached = await startNetwork(t, { attach: true }).finally(() => (process.env = env));
+    await attached.client.call("status");
+
+    await own.reset();
+    await assert.rejects(attached.mine(), { name: "ResetError" });
+  });
+
   test("the nodes are current after set and revert", async (t) => {
     const network = await startNetwork(t, { sample: "single" });
     const { client } = network;
