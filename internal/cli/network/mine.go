@@ -108,7 +108,7 @@ func findByURL(ctx context.Context, url string, scope localnet.Scope) (*localnet
 	}
 	if i < 0 {
 		return nil, fmt.Errorf("POSNET_URL is not a node of a network that runs in %s: "+
-			"set POSNET_DIR to the directory of that network, or use kubectl posnet mine for a network in a cluster", scope.Dir)
+			"set --dir or POSNET_DIR to the directory of that network, or use kubectl posnet mine for a network in a cluster", scope.Dir)
 	}
 
 	return running[i], nil
