@@ -64,7 +64,7 @@ _idle: list[_Connection] = []
 
 
 def is_intercepted() -> bool:
-    """Reports whether a tool such as vcrpy has replaced parts of http.client or socket. It must then see each request."""
+    """Reports whether a tool such as vcrpy has replaced parts of http.client or socket, to see each request."""
     connection = http.client.HTTPConnection
     parts = [(part, "http.client") for part in (connection, connection.request, connection.send)]
 
