@@ -126,7 +126,10 @@ func (n *testNetwork) addPeer() *testPeer {
 
 func (n *testNetwork) addPeerWithStore(db store.Store) *testPeer {
 	n.t.Helper()
-	p := &testPeer{network: n, key: testchain.Key(fmt.Sprint("v", len(n.peers))).Public(), respond: func(_ piecewire.Piece, content []byte) []byte { return content }}
+	p := &testPeer{
+		network: n, key: testchain.Key(fmt.Sprint("v", len(n.peers))).Public(),
+		respond: func(_ piecewire.Piece, content []byte) []byte { return content },
+	}
 	c := n.openChain(db, snapshotHeight+1)
 	p.Server = NewServer(ServerConfig{History: c.History, Links: p, Clock: clock.System{}, Logger: slog.New(slog.DiscardHandler), Interval: 10, Wake: func() {}})
 	if err := p.TakeSnapshot(c.PersistedStateHeight()); err != nil {

@@ -127,7 +127,8 @@ func TestServedPeersLimit(t *testing.T) {
 			t.Error("too many clients get an offer")
 		}
 		before := db.reads
-		if content, err := p.content(request{client(maxDownloads), piecewire.Piece{Kind: piecewire.KindChunk, Height: snapshotHeight, Index: 3}}); content != nil || err != nil || db.reads > before {
+		chunk := piecewire.Piece{Kind: piecewire.KindChunk, Height: snapshotHeight, Index: 3}
+		if content, err := p.content(request{client(maxDownloads), chunk}); content != nil || err != nil || db.reads > before {
 			t.Errorf("a client without an offer gets %d bytes: %v", len(content), err)
 		}
 		p.checkChunk(client(0), chunks-1)
