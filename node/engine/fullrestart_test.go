@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/internal/attendance"
+	"github.com/posnet/posnet/node/p2p"
+	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/testchain"
 )
@@ -31,9 +33,9 @@ func TestFullRestartChangesNoEpoch(t *testing.T) {
 			w.send("delegator", &types.Record{
 				Type: types.Delegate, Sender: testchain.Account("delegator"), Validator: w.nodes[3].key(), Amount: 300,
 			})
+			advanceTime(time.Second) // all pools get the record
 
 			for height := uint64(1); height <= blocks; height++ {
-				advanceTime(time.Second)
 				w.mineExactly(1)
 				v := w.standing(3)
 				states += fmt.Sprintf("%d: pending %d, delegated %d, weight %d, signed %d of %d\n",
@@ -59,6 +61,44 @@ func TestFullRestartChangesNoEpoch(t *testing.T) {
 			}
 		}
 	})
+}
+
+// The first block after a restart waits for the precommit of the last validator only as long as that costs no turn.
+func TestAbsentValidatorHardlyDelaysBlockAfterFullRestart(t *testing.T) {
+	const messageDelays = 20 * latency
+
+	for name, isStopped := range map[string]bool{"stopped": true, "silent": false} {
+		t.Run(name, func(t *testing.T) {
+			forStakingVersions(t, func(t *testing.T, version uint32) {
+				runSynctest(t, func(t *testing.T) {
+					w := prepareStakingCluster(t, threeAndTiny, manual)
+					w.genesis.ProtocolVersion = version
+					w.nodes[3].links.delay = 50 * time.Millisecond // no stored certificate has its precommit
+					w.startAll()
+					w.mineExactly(2)
+
+					w.stopEach()
+					w.nodes[3].setLostKind(p2p.KindVote)
+					for i := range 3 {
+						w.start(i)
+					}
+
+					limit := messageDelays
+					if !isStopped {
+						w.start(3)
+						limit += time.Duration(w.nodes[0].config.Consensus.ProposeTimeout) / 2
+					}
+
+					for _, n := range w.nodes[:3] {
+						n.engine.Mine(message.Mining{Height: 3, Duration: time.Minute})
+					}
+					if took := w.waitBlocks(1); took > limit {
+						t.Errorf("the block took %v, want at most %v", took, limit)
+					}
+				})
+			})
+		})
+	}
 }
 
 func (w *testCluster) stopEach() {

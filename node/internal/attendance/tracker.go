@@ -107,6 +107,9 @@ func (t *Tracker) Restore(c *types.Certificate, validators *types.ValidatorSet) 
 	t.validators = validators
 }
 
+// IsRestored reports whether the newest block is one from Restore.
+func (t *Tracker) IsRestored() bool { return t.certificate != nil && !t.hasCommit }
+
 // Commit records the newest block, given its verified certificate and its validators.
 func (t *Tracker) Commit(c *types.Certificate, validators *types.ValidatorSet, now time.Time) {
 	switch {

@@ -154,7 +154,7 @@ func New(c Config) Duties {
 		unjailer:      &unjailer{Config: &c},
 	}
 	d.build = &deferredBuild{Config: &c, stakingWait: func() time.Duration {
-		return max(d.signers.policy.wait(), d.forcedBlockWait())
+		return max(d.signers.policy.wait(), d.signers.repeatWait(), d.forcedBlockWait())
 	}}
 	d.signers.restore()
 
@@ -196,7 +196,10 @@ func (d *stakingDuties) OnProposeTimer(t consensus.Timer) time.Duration {
 	return extra
 }
 
-func (d *stakingDuties) DeferBuild(a consensus.BuildBlock) bool { return d.build.hold(a) }
+func (d *stakingDuties) DeferBuild(a consensus.BuildBlock) bool {
+	d.signers.startRepeatWait()
+	return d.build.hold(a)
+}
 
 func (d *stakingDuties) ResumeBuild() { d.build.resume() }
 

@@ -2,6 +2,7 @@ package duties
 
 import (
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/posnet/posnet/node/chain"
@@ -17,6 +18,9 @@ type signers struct {
 	attendance *attendance.Tracker
 	policy     signersPolicy
 	validators *types.ValidatorSet // of the height that consensus has started last
+
+	firstTurn    time.Time // when this validator was first asked for a block of that height
+	hasFirstTurn bool
 }
 
 // signersPolicy keeps validators that are online out of jail, with the means of a protocol version.
@@ -64,7 +68,38 @@ func (s *signers) repeatPrecommit(peer types.PublicKey) {
 	}
 }
 
-func (s *signers) startHeight() { s.validators = s.Chain.Next().Validators }
+// startRepeatWait is called at each turn of this validator. Only the first one of a height waits.
+func (s *signers) startRepeatWait() {
+	if !s.hasFirstTurn {
+		s.firstTurn = s.Clock.Now()
+		s.hasFirstTurn = true
+	}
+}
+
+// repeatWait returns how much longer the first block after a restart waits for the precommits that connected validators
+// repeat. Without them, it could end an epoch later than it would have without the restart.
+//
+// A validator may have none to repeat. The others do not know of this wait, so it leaves half of their timeout for the proposal.
+func (s *signers) repeatWait() time.Duration {
+	isAwaited := func(v types.Validator) bool {
+		return s.attendance.IsExpected(v.Key) && !s.attendance.HasSigned(v.Key) && s.Peers.Get(v.Key).Connected
+	}
+	if !s.attendance.IsRestored() || !slices.ContainsFunc(s.attendance.Validators(), isAwaited) {
+		return 0
+	}
+
+	waited := s.Clock.Now().Sub(s.firstTurn)
+	if waited < 0 { // the clock was set back
+		return 0
+	}
+
+	return max(0, min(MaxWait, s.ProposeTimeout/2)-waited)
+}
+
+func (s *signers) startHeight() {
+	s.validators = s.Chain.Next().Validators
+	s.hasFirstTurn = false
+}
 
 // record returns the first record of a block that is built now.
 func (s *signers) record() *types.Record {
