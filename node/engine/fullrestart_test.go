@@ -2,6 +2,7 @@ package engine
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -109,38 +110,59 @@ func (w *testCluster) stopEach() {
 
 // The late validator is in the stored certificate, and the first new block comes long after the start.
 func TestLateValidatorIsNotJailedAfterFullRestart(t *testing.T) {
+	for name, behind := range map[string][]int{"equal heights": nil, "one is behind": {1}, "two are behind": {1, 2}} {
+		t.Run(name, func(t *testing.T) {
+			forStakingVersions(t, func(t *testing.T, version uint32) {
+				runSynctest(t, func(t *testing.T) { testLateValidator(t, version, behind) })
+			})
+		})
+	}
+}
+
+// testLateValidator restarts a network in which some nodes lack the head. They fetch it at once, but it is no new block.
+func testLateValidator(t *testing.T, version uint32, behind []int) {
 	const beforeFirstBlock, late = 30 * time.Second, 40 * time.Second
 
-	forStakingVersions(t, func(t *testing.T, version uint32) {
-		runSynctest(t, func(t *testing.T) {
-			w := prepareStakingCluster(t, fourEqual, onDemand)
-			w.genesis.ProtocolVersion = version
-			w.nodes[2].links.delay = 50 * time.Millisecond
-			w.startAll()
-			w.commitBlocks(3, 0, 1, 2, 3)
-			w.expectIdle()
+	w := prepareStakingCluster(t, fourEqual, onDemand)
+	w.genesis.ProtocolVersion = version
+	w.nodes[2].links.delay = 50 * time.Millisecond
+	w.startAll()
+	w.commitBlocks(3, 0, 1, 2, 3)
+	w.expectIdle()
 
-			_, stored, err := w.nodes[0].chain.Block(w.nodes[0].Head())
-			if err != nil || !attendance.Lists(stored, w.nodes[3].key()) {
-				t.Fatalf("the certificate %+v lacks the late validator: %v", stored, err)
-			}
-
-			w.stopEach()
-			for i := range 3 {
-				w.start(i)
-			}
-			advanceTime(beforeFirstBlock)
-
-			start := time.Now()
-			w.commitBlocks(1, 0, 1, 2)
-			advanceTime(late - time.Since(start))
-			w.commitBlocks(2*testWindow, 0, 1, 2)
-			w.expectNoPenalty(0)
-
-			w.start(3)
-			w.commitBlocks(2*testWindow, 0, 1, 2, 3)
-			w.expectNoPenalty(0)
-			w.expectFullUptime(3)
+	for _, n := range w.nodes {
+		n.links.setDropMessage(func(to *testNode, kind p2p.Kind, payload []byte) bool {
+			isPrecommit := kind == p2p.KindVote && types.VoteKind(payload[0]) == types.Precommit
+			return slices.Contains(behind, to.index) && (isPrecommit || kind == p2p.KindBlocksResponse)
 		})
-	})
+	}
+	w.commitBlocks(1, 0, slices.DeleteFunc([]int{1, 2, 3}, func(i int) bool { return slices.Contains(behind, i) })...)
+	w.stopEach()
+	w.setLostKind(0)
+
+	head := w.nodes[0].Head()
+	_, stored, err := w.nodes[0].chain.Block(head)
+	if err != nil || !attendance.Lists(stored, w.nodes[3].key()) {
+		t.Fatalf("the certificate %+v lacks the late validator: %v", stored, err)
+	}
+	if slices.ContainsFunc(behind, func(i int) bool { return w.nodes[i].Head() == head }) {
+		t.Fatal("a node that should be behind has the head")
+	}
+
+	for i := range 3 {
+		w.start(i)
+	}
+	advanceTime(beforeFirstBlock)
+	w.expectRestAt(head)
+
+	start := time.Now()
+	w.commitBlocks(1, 0, 1, 2)
+	advanceTime(late - time.Since(start))
+	w.commitBlocks(2*testWindow, 0, 1, 2)
+	w.expectNoPenalty(0)
+
+	w.start(3)
+	w.commitBlocks(2*testWindow, 0, 1, 2, 3)
+	w.expectNoPenalty(0)
+	w.expectFullUptime(3)
 }

@@ -33,7 +33,7 @@ type Tracker struct {
 	commits     []commit            // whose precommits are on time, the oldest first
 	overdue     uint64              // precommits up to this height are no longer on time
 
-	firstCommit uint64 // the height of the first block that this process has committed
+	firstCommit uint64 // the height of the first call of Commit
 	hasCommit   bool
 
 	halted     bool
@@ -100,12 +100,16 @@ func (t *Tracker) Observe(precommit *types.Vote) {
 // Halt records that the chain has no quorum. The next commit starts a grace period.
 func (t *Tracker) Halt() { t.halted = true }
 
-// Restore takes the head that an earlier process has committed, so that the next block can list its signers. They may be
-// offline by now, so none of them has returned, and the grace period still begins with the first commit.
+// Restore takes a head from before the start of this process, so that the next block can list its signers. They may be
+// offline by now, so none of them has returned, and the grace period still begins with the first commit. Restore must not
+// follow Commit.
 func (t *Tracker) Restore(c *types.Certificate, validators *types.ValidatorSet) {
 	t.certificate = c
 	t.validators = validators
 }
+
+// HasCommit reports whether Commit was called.
+func (t *Tracker) HasCommit() bool { return t.hasCommit }
 
 // IsRestored reports whether the newest block is one from Restore.
 func (t *Tracker) IsRestored() bool { return t.certificate != nil && !t.hasCommit }

@@ -69,6 +69,7 @@ func TestLatePrecommitCountsOnlyFromItsValidator(t *testing.T) {
 		dave := parttest.Key("dave")
 		n.Peers.Connect(dave)
 		head := n.Commit()
+		head.Block.Header.Time = types.TimeOf(time.Now()) // a forged block is older than the node
 		isDaves := func(s types.CertificateSignature) bool { return s.Validator == dave }
 		head.Certificate.Signatures = slices.DeleteFunc(head.Certificate.Signatures, isDaves)
 		n.Must(d.OnCommit(head))

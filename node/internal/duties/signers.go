@@ -18,6 +18,7 @@ type signers struct {
 	attendance *attendance.Tracker
 	policy     signersPolicy
 	validators *types.ValidatorSet // of the height that consensus has started last
+	startedAt  time.Time           // of this process
 
 	firstTurn    time.Time // when this validator was first asked for a block of that height
 	hasFirstTurn bool
@@ -37,13 +38,16 @@ type signersPolicy interface {
 }
 
 func newSigners(c *Config) *signers {
+	s := &signers{Config: c, startedAt: c.Clock.Now()}
 	if c.Chain.State().Staking().Confirms() {
-		tracker := attendance.New(c.Network, max(MaxWait, c.ProposeTimeout))
-		return &signers{Config: c, attendance: tracker, policy: &excusingPolicy{Config: c, attendance: tracker}}
+		s.attendance = attendance.New(c.Network, max(MaxWait, c.ProposeTimeout))
+		s.policy = &excusingPolicy{Config: c, attendance: s.attendance}
+	} else {
+		s.attendance = attendance.New(c.Network, MaxWait)
+		s.policy = &waitingPolicy{Config: c, attendance: s.attendance}
 	}
 
-	tracker := attendance.New(c.Network, MaxWait)
-	return &signers{Config: c, attendance: tracker, policy: &waitingPolicy{Config: c, attendance: tracker}}
+	return s
 }
 
 // restore continues with the signers of the stored head. Without them, the first block after a restart could not end an epoch.
@@ -120,7 +124,15 @@ func (s *signers) trackCommit(head chain.DecidedBlock) (err error) {
 		}
 	}
 
-	s.attendance.Commit(head.Certificate, validators, s.Clock.Now())
+	// A node that lacks the last block before a full restart fetches it at once. If that began its grace period, then
+	// a chain that gets its first new block 30 seconds later would leave the validators only the other 30.
+	isFromBeforeStart := !s.attendance.HasCommit() && head.Block.Header.Time.Std().Before(s.startedAt)
+	if isFromBeforeStart {
+		s.attendance.Restore(head.Certificate, validators)
+	} else {
+		s.attendance.Commit(head.Certificate, validators, s.Clock.Now())
+	}
+
 	s.policy.onCommit(head.Block)
 	if _, isValidator := validators.Find(s.Self); !isValidator || s.Suspended() {
 		return nil
