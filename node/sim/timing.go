@@ -9,11 +9,17 @@ const (
 	slowLatency     = 300 * time.Millisecond
 )
 
+// MinExactLatency is the shortest time that a message can take. Without it, a network that builds blocks without a
+// pause would never let virtual time pass.
+const MinExactLatency = time.Millisecond
+
 // Timing is all by which a seed slows a Network. Its links lose nothing, its disks and processors take no time, and
 // its clocks agree.
 type Timing struct {
-	// Latency is the longest time that a message takes. It is raised to 2 ms.
+	// Latency is the longest time that a message takes. It is raised to 2 ms, or with IsExact to MinExactLatency.
 	Latency time.Duration
+	// IsExact makes each message take the whole Latency. No seed chooses this.
+	IsExact bool
 	// LateNotice is the longest time until a node notices a lost connection; 0: it does so within 20 ms.
 	LateNotice time.Duration
 }
@@ -38,6 +44,10 @@ func (t Timing) IsSlow() bool { return t.Latency > maxUsualLatency }
 // SetTiming replaces the timing of the seed.
 func (n *Network) SetTiming(t Timing) {
 	n.w.Delay = Range{time.Millisecond, max(t.Latency, minLatency)}
+	if t.IsExact {
+		latency := max(t.Latency, MinExactLatency)
+		n.w.Delay = Range{latency, latency}
+	}
 
 	n.w.DownNotice = promptNotice
 	if t.LateNotice > 0 {
