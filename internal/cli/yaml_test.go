@@ -59,6 +59,7 @@ var yamlEntrances = []yamlEntrance{
 	{newRoot: newRoot, line: "set SPEC", nextError: "no network is running"},
 	{newRoot: newRoot, line: "test -f network.yaml --simulate --random", runsNetwork: true},
 	{newRoot: newRoot, line: "test -f step.yaml --simulate", runsNetwork: true},
+	{newRoot: newRoot, line: "test -f plain.yaml --simulate --spec SPEC", runsNetwork: true},
 	{newRoot: newRoot, line: "test -f network.yaml --conformance --node alice=PROGRAM", runsNetwork: true},
 	{newRoot: newPluginRoot, line: "test -f network.yaml", nextError: "the files contain no PosTest"},
 	{newRoot: newPluginRoot, line: "test -f step.yaml", nextError: "install kubectl"},
@@ -86,6 +87,7 @@ spec:
 
 func TestEveryEntranceReadsYAMLAlike(t *testing.T) {
 	isolate(t)
+	must(t, os.WriteFile("plain.yaml", []byte(networkBeforeSpec), 0o600))
 
 	for _, input := range yamlInputs {
 		must(t, os.WriteFile("network.yaml", []byte(networkBeforeSpec+input.spec), 0o600))

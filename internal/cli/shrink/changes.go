@@ -86,6 +86,9 @@ func timingChanges(t sim.Timing) []change {
 		text:  fmt.Sprintf("without the network latency of this seed (up to %v)", t.Latency.Round(time.Millisecond)),
 		apply: func(o *simulation.Options) { o.Timing.Latency = 0 },
 	}}
+	if t.IsExact {
+		all[0].text = fmt.Sprintf("without the network latency of %v (--latency)", t.Latency)
+	}
 
 	if t.LateNotice > 0 {
 		all = append(all, change{

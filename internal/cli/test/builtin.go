@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/config/samples"
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/devnet/testdriver"
 	"github.com/posnet/posnet/internal/cli/network"
 	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/manifests/document"
@@ -34,6 +35,7 @@ const builtInTimeout = 30 * time.Minute
 // applyDefaults selects the tests if no file is named: those in the default manifest, or else the built-in one.
 func (f *testFlags) applyDefaults(cmd *cobra.Command) {
 	f.hasRepeatFlag = cmd.Flags().Changed("repeat")
+	f.hasLatencyFlag = cmd.Flags().Changed("latency")
 
 	if len(f.Files) > 0 {
 		return
@@ -96,6 +98,18 @@ func (f *testFlags) builtInCases() ([]testCase, error) {
 		return nil, fmt.Errorf("%s: %w", builtInSource, err)
 	}
 
+	if len(f.edits) > 0 { // the steps must fit the edited network, as they do for that of a file
+		if err := cmp.Or(f.applySpecs(c.network), c.findSnapshot(nil)); err != nil {
+			return nil, err
+		}
+		if err := c.useBuiltInTest(f.errs); err != nil {
+			return nil, err
+		}
+		if err := testdriver.Check(c.test, c.network); err != nil {
+			return nil, fmt.Errorf("%s: %w", builtInSource, err)
+		}
+	}
+
 	c.programs = f.programs
 	return []testCase{c}, f.checkProgramNames(&c)
 }
@@ -128,7 +142,7 @@ const (
 	devSource  = "the built-in network"
 )
 
-func onDevNetwork(t *v1alpha1.PosTest) (testCase, error) {
+func (f *testFlags) onDevNetwork(t *v1alpha1.PosTest, given *manifest.Objects) (testCase, error) {
 	text, err := samples.Files.ReadFile(devNetwork + ".yaml")
 	if err != nil {
 		return testCase{}, err
@@ -139,5 +153,9 @@ func onDevNetwork(t *v1alpha1.PosTest) (testCase, error) {
 	if err := cmp.Or(networkErr, parseErr); err != nil {
 		return testCase{}, err
 	}
-	return testCase{test: t, network: n, source: devSource, objects: []map[string]any{objects[0].Fields}}, nil
+
+	c := testCase{test: t, network: n, source: devSource, objects: []map[string]any{objects[0].Fields}}
+	err = cmp.Or(f.applySpecs(n), c.findSnapshot(given.Snapshots))
+
+	return c, err
 }

@@ -40,6 +40,9 @@ func (f *testFlags) checkConformanceFlags() error {
 		return usage.Errorf("--conformance requires the node to test, as in --node dave=bin/node")
 	case f.random:
 		return usage.Errorf("--conformance cannot be combined with --random: use one after the other")
+	case len(f.specs) > 0:
+		return usage.Errorf("--conformance cannot be combined with --spec, because it has its own network: " +
+			"select features with a manifest and -f")
 	case len(f.Command) > 0:
 		return usage.Errorf("--conformance cannot be combined with a command: use one after the other")
 	}

@@ -29,11 +29,13 @@ type testFlags struct {
 	Flags
 	dir   string
 	nodes []string
+	specs []string
 	simulationFlags
 	portFlags
 	hasRepeatFlag bool
 
 	errs     io.Writer
+	edits    network.SpecEdits // of specs
 	programs map[string]string // of nodes
 	usedDirs []string          // by the tests so far
 }
@@ -57,6 +59,8 @@ func NewTest() *cobra.Command {
 	cmd.Flags().StringVar(&f.dir, "dir", "",
 		"keep the chains and logs of all tests in this directory; without it, only failed tests are kept, in a "+
 			"temporary directory")
+	cmd.Flags().StringArrayVar(&f.specs, "spec", nil,
+		"settings to merge into the spec of each network, in YAML or JSON; can be repeated")
 	cmd.Flags().StringArrayVar(&f.nodes, "node", nil, nodeprogram.FlagHelp)
 	cmd.Flags().BoolVar(&f.conformance, "conformance", false,
 		"check that each program of --node keeps the rules of the protocol, instead of running the tests in the files")
@@ -74,6 +78,9 @@ func (f *testFlags) runTests(cmd *cobra.Command) ([]*testreport.Run, error) {
 	err := cmp.Or(
 		f.Check(cmd), f.checkSimulationFlags(), f.checkConformanceFlags(), f.checkPorts(), f.parsePrograms(), f.FindCommand())
 	if err != nil {
+		return nil, err
+	}
+	if f.edits, err = network.ParseSpecEdits(f.specs, f.errs); err != nil {
 		return nil, err
 	}
 	cases, err := f.loadCases(cmd.ErrOrStderr())
@@ -128,6 +135,7 @@ func (f *testFlags) newRun(t *v1alpha1.PosTest, seed uint64) *testreport.Run {
 		r.Seed = fmt.Sprint(seed)
 		flags = append(flags, "--seed", r.Seed)
 	}
+	flags = append(flags, f.settingArgs()...)
 	for _, node := range f.nodes {
 		flags = append(flags, "--node", node)
 	}
@@ -135,6 +143,17 @@ func (f *testFlags) newRun(t *v1alpha1.PosTest, seed uint64) *testreport.Run {
 
 	r.Replay = "posnet test " + f.ReplayArgs(flags...)
 	return r
+}
+
+// settingArgs returns the flags that change a network or its timing, which no file records.
+func (f *testFlags) settingArgs() (args []string) {
+	if f.hasLatencyFlag {
+		args = append(args, "--latency", f.latency.String())
+	}
+	for _, spec := range f.specs {
+		args = append(args, "--spec", spec)
+	}
+	return args
 }
 
 // runProcesses runs a test with a process for each node.

@@ -19,11 +19,11 @@ import (
 const shrinkTimeout = 3 * time.Minute
 
 // writeShrunk shrinks a failed simulation, and writes the result next to its trace.
-func writeShrunk(ctx context.Context, c testCase, seed uint64, r *testreport.Run, p *testreport.Progress) error {
+func (f *testFlags) writeShrunk(ctx context.Context, c testCase, seed uint64, r *testreport.Run, p *testreport.Progress) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, shrinkTimeout, fmt.Errorf("its time limit is %v", shrinkTimeout))
 	defer cancel()
 
-	o := c.failedSimulation(r, seed)
+	o := f.failedSimulation(c, r, seed)
 	smallest, err := shrink.Shrink(ctx, o, func(t *v1alpha1.PosTest) { p.Update("  shrinking (%s)", shrink.Size(t)) })
 	r.Note = fmt.Sprintf("shrunk from (%s) to (%s)", shrink.Size(r.Test), shrink.Size(smallest))
 	if err != nil {
@@ -34,7 +34,8 @@ func writeShrunk(ctx context.Context, c testCase, seed uint64, r *testreport.Run
 	t.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.TestKind))
 
 	path := filepath.Join(filepath.Dir(r.Logs), "shrunk.yaml")
-	replay := "posnet test " + (&Flags{Files: []string{path}}).ReplayArgs("--simulate", "--seed", r.Seed)
+	flags := append([]string{"--simulate", "--seed", r.Seed}, f.settingArgs()...)
+	replay := "posnet test " + (&Flags{Files: []string{path}}).ReplayArgs(flags...)
 	text := fmt.Appendf(nil, "# %s\n", replay)
 	for i, object := range append([]any{t}, c.dependencies()...) {
 		encoded, err := document.EncodeYAML(object)
@@ -55,8 +56,8 @@ func writeShrunk(ctx context.Context, c testCase, seed uint64, r *testreport.Run
 	return nil
 }
 
-func (c testCase) failedSimulation(r *testreport.Run, seed uint64) simulation.Options {
-	return simulation.Options{Network: c.network, Snapshot: c.snapshot, Test: r.Test, Seed: seed}
+func (f *testFlags) failedSimulation(c testCase, r *testreport.Run, seed uint64) simulation.Options {
+	return simulation.Options{Network: c.network, Snapshot: c.snapshot, Test: r.Test, Seed: seed, Timing: new(f.timing(seed))}
 }
 
 // dependencies returns the objects that the test needs to run from a file of its own.

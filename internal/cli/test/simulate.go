@@ -27,9 +27,15 @@ type simulationFlags struct {
 	simulate, random bool
 	seed             uint64
 	seeds            int
+	latency          time.Duration
+
+	hasLatencyFlag bool
 }
 
 const defaultSeed = 1
+
+// maxLatency limits --latency, as it does the delay of a step.
+const maxLatency = 10 * time.Second
 
 // simulationGCPercent trades memory for speed. A simulation allocates much and keeps little, so that the default
 // setting collects garbage all the time.
@@ -40,6 +46,8 @@ func (f *simulationFlags) addSimulationFlags(flags *pflag.FlagSet) {
 		"run the tests in a simulator with a virtual clock, where a seed decides the order of the messages")
 	flags.IntVar(&f.seeds, "seeds", 1, "number of runs; the seed increases by one with each run")
 	flags.Uint64Var(&f.seed, "seed", defaultSeed, "seed of the first run")
+	flags.DurationVar(&f.latency, "latency", 0,
+		"time that each simulated message takes, such as 50ms (default: the seed picks a limit of up to 300ms)")
 	flags.BoolVar(&f.random, "random", false,
 		"generate a random test for each network, and run only that; the same seed gives the same test")
 }
@@ -60,8 +68,20 @@ func (f *testFlags) checkSimulationFlags() error {
 		return usage.Errorf("--seeds requires --simulate")
 	case f.seed != defaultSeed && !f.simulate && !f.random:
 		return usage.Errorf("--seed requires --simulate or --random")
+	case f.hasLatencyFlag && !f.simulate:
+		return usage.Errorf("--latency requires --simulate: to slow real nodes, give a step of the test a delay")
+	case f.hasLatencyFlag && (f.latency < sim.MinExactLatency || f.latency > maxLatency):
+		return usage.Errorf("--latency %v is invalid: must be from %v to %v", f.latency, sim.MinExactLatency, maxLatency)
 	}
 	return nil
+}
+
+// timing returns that of --latency, or else the one that the seed picks.
+func (f *simulationFlags) timing(seed uint64) sim.Timing {
+	if f.hasLatencyFlag {
+		return sim.Timing{Latency: f.latency, IsExact: true}
+	}
+	return sim.TimingOf(seed)
 }
 
 // runSimulator runs a test with each seed until one does not pass. The run becomes that of this seed, or else
@@ -101,7 +121,7 @@ func (f *testFlags) runSimulator(ctx context.Context, c testCase, r *testreport.
 	}
 
 	r.Test = s.first
-	r.Timing = describeTiming(sim.TimingOf(f.seed))
+	r.Timing = describeTiming(f.timing(f.seed))
 	r.Note = fmt.Sprintf("all %d seeds passed, and this report shows the first", s.passed)
 	p.Print("%s: all %d schedules, %v of virtual time in %v",
 		r.Test.Status.Verdict, s.passed, s.virtualTime.Round(time.Second), time.Since(start).Round(time.Second))
@@ -115,6 +135,10 @@ func (f *testFlags) runSimulator(ctx context.Context, c testCase, r *testreport.
 }
 
 func describeTiming(t sim.Timing) string {
+	if t.IsExact {
+		return fmt.Sprintf("each message takes %v (--latency)", t.Latency)
+	}
+
 	text := fmt.Sprintf("messages take up to %v", t.Latency.Round(time.Millisecond))
 	if t.IsSlow() {
 		text = "a slow network: " + text
@@ -128,6 +152,7 @@ func describeTiming(t sim.Timing) string {
 // simulation returns the options for one seed, with a test of their own.
 func (f *testFlags) simulation(c testCase, seed uint64) simulation.Options {
 	o := simulation.Options{Network: c.network, Snapshot: c.snapshot, Test: c.test.DeepCopy(), Seed: seed}
+	o.Timing = new(f.timing(seed))
 	if f.random {
 		o.Test = simulation.RandomTest(c.network, seed)
 	}
@@ -137,7 +162,7 @@ func (f *testFlags) simulation(c testCase, seed uint64) simulation.Options {
 // seedSearch is the result of many seeds.
 type seedSearch struct {
 	passed      int
-	slow        int               // of those, with a slow network
+	slow        int               // of those, whose seed picked a slow network
 	virtualTime time.Duration     // of those that passed
 	first       *v1alpha1.PosTest // with the first seed
 	failed      *v1alpha1.PosTest // with the smallest seed that did not pass
@@ -169,7 +194,7 @@ func (f *testFlags) searchSeeds(ctx context.Context, c testCase, p *testreport.P
 
 			if status := &o.Test.Status; status.Verdict == v1alpha1.VerdictPassed {
 				s.passed++
-				if sim.TimingOf(o.Seed).IsSlow() {
+				if o.Timing.IsSlow() && !f.hasLatencyFlag {
 					s.slow++
 				}
 				s.virtualTime += status.CompletionTime.Sub(status.StartTime.Time)
@@ -192,7 +217,7 @@ func (f *testFlags) traceSeed(
 ) error {
 	o := f.simulation(c, seed)
 	o.OnUpdate = p.Show
-	r.Timing = describeTiming(sim.TimingOf(seed))
+	r.Timing = describeTiming(f.timing(seed))
 	if r.Test.Status.Verdict == "" {
 		r.Test = o.Test
 	}
@@ -218,9 +243,9 @@ func (f *testFlags) traceSeed(
 			return nil
 		}
 
-		explain(ctx, c.failedSimulation(r, seed), r, p)
+		explain(ctx, f.failedSimulation(c, r, seed), r, p)
 		if f.random {
-			return writeShrunk(ctx, c, seed, r, p)
+			return f.writeShrunk(ctx, c, seed, r, p)
 		}
 		return nil
 	})

@@ -52,6 +52,9 @@ func (f *testFlags) loadCases(errs io.Writer) ([]testCase, error) {
 
 	var used []any
 	for _, n := range objects.Networks {
+		if err := f.applySpecs(n); err != nil {
+			return nil, err
+		}
 		used = append(used, n)
 		Warn(errs, allowedhosts.Warnings(n.Spec.API.AllowedHosts)...)
 	}
@@ -82,6 +85,15 @@ func (f *testFlags) loadCases(errs io.Writer) ([]testCase, error) {
 		}
 	}
 	return cases, nil
+}
+
+// applySpecs merges the values of --spec into a network. It precedes all that depends on the network, such as the
+// steps of a random test.
+func (f *testFlags) applySpecs(n *v1alpha1.PosNetwork) error {
+	if err := f.edits.Apply(n); err != nil {
+		return fmt.Errorf("network %s: %w", n.Name, err)
+	}
+	return nil
 }
 
 // pairTests returns each test with its network. A network without a test gets the default one, or a random one.
@@ -120,13 +132,22 @@ func (f *testFlags) pairTests(objects *manifest.Objects) ([]testCase, error) {
 // newCase returns a test on one of the networks of objects.
 func newCase(t *v1alpha1.PosTest, n *v1alpha1.PosNetwork, objects *manifest.Objects) (testCase, error) {
 	c := testCase{test: t, network: n, source: objects.Source(n), objects: objects.Unstructured}
+	err := c.findSnapshot(objects.Snapshots)
 
-	if name := n.Spec.Ledger.Snapshot; name != "" {
-		if c.snapshot = objects.Snapshots[name]; c.snapshot == nil {
-			return c, fmt.Errorf("%s: spec.ledger.snapshot is %s, but no file contains this snapshot: add its file with -f", c.source, name)
-		}
+	return c, err
+}
+
+// findSnapshot sets the snapshot that the network names, if it names one.
+func (c *testCase) findSnapshot(snapshots manifest.Snapshots) error {
+	name := c.network.Spec.Ledger.Snapshot
+	if name == "" {
+		return nil
 	}
-	return c, nil
+
+	if c.snapshot = snapshots[name]; c.snapshot == nil {
+		return fmt.Errorf("%s: spec.ledger.snapshot is %s, but no file contains this snapshot: add its file with -f", c.source, name)
+	}
+	return nil
 }
 
 // caseOf finds the network of a test in the given files. If those have no network at all, it tries the posnet.yaml next
@@ -147,6 +168,9 @@ func (f *testFlags) caseOf(t *v1alpha1.PosTest, given *manifest.Objects) (testCa
 		}
 		if n, err := networkOf(t, objects.Networks); err == nil {
 			fmt.Fprintf(f.errs, "test %s uses the network of %s\n", t.Name, path)
+			if err := f.applySpecs(n); err != nil {
+				return testCase{}, err
+			}
 			return newCase(t, n, objects)
 		}
 	}
@@ -155,7 +179,7 @@ func (f *testFlags) caseOf(t *v1alpha1.PosTest, given *manifest.Objects) (testCa
 		return testCase{}, notGiven
 	}
 	fmt.Fprintf(f.errs, "test %s uses %s\n", t.Name, devSource)
-	return onDevNetwork(t)
+	return f.onDevNetwork(t, given)
 }
 
 // defaultManifests returns the existing files that may have the network for the file of a test.
