@@ -35,6 +35,7 @@ const builtInTimeout = 30 * time.Minute
 // applyDefaults selects the tests if no file is named: those in the default manifest, or else the built-in one.
 func (f *testFlags) applyDefaults(cmd *cobra.Command) {
 	f.hasRepeatFlag = cmd.Flags().Changed("repeat")
+	f.hasSeedsFlag = cmd.Flags().Changed("seeds")
 	f.hasLatencyFlag = cmd.Flags().Changed("latency")
 
 	if len(f.Files) > 0 {

@@ -88,6 +88,8 @@ func (f *testFlags) runTests(cmd *cobra.Command) ([]*testreport.Run, error) {
 		return nil, err
 	}
 
+	f.warnOfOmittedResults()
+
 	var runs []*testreport.Run
 	for _, c := range cases {
 		r := f.newRun(c.test, f.seed)

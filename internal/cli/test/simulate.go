@@ -29,7 +29,7 @@ type simulationFlags struct {
 	seeds            int
 	latency          time.Duration
 
-	hasLatencyFlag bool
+	hasSeedsFlag, hasLatencyFlag bool
 }
 
 const defaultSeed = 1
@@ -44,7 +44,7 @@ const simulationGCPercent = 400
 func (f *simulationFlags) addSimulationFlags(flags *pflag.FlagSet) {
 	flags.BoolVar(&f.simulate, "simulate", false,
 		"run the tests in a simulator with a virtual clock, where a seed decides the order of the messages")
-	flags.IntVar(&f.seeds, "seeds", 1, "number of runs; the seed increases by one with each run")
+	flags.IntVar(&f.seeds, "seeds", 1, "number of runs; the seed increases by one with each run, and -o adds the numbers of each")
 	flags.Uint64Var(&f.seed, "seed", defaultSeed, "seed of the first run")
 	flags.DurationVar(&f.latency, "latency", 0,
 		"time that each simulated message takes, such as 50ms (default: the seed picks a limit of up to 300ms)")
@@ -93,7 +93,9 @@ func (f *testFlags) runSimulator(ctx context.Context, c testCase, r *testreport.
 
 	if f.seeds == 1 {
 		p.Print("test %s: network %s in the simulator, message schedule %d", c.test.Name, c.network.Name, f.seed)
-		return f.traceSeed(ctx, c, f.seed, r, p)
+		err := f.traceSeed(ctx, c, f.seed, r, p)
+		r.Results = f.resultsOf(r.Test, f.seed)
+		return err
 	}
 
 	name := "test " + c.test.Name
@@ -106,6 +108,10 @@ func (f *testFlags) runSimulator(ctx context.Context, c testCase, r *testreport.
 	s, err := f.searchSeeds(ctx, c, p)
 	if s.failed != nil {
 		*r = *f.newRun(s.failed, s.failedSeed)
+	}
+	r.Results = s.orderedResults()
+
+	if s.failed != nil {
 		p.Print("  seed %d:", s.failedSeed)
 		return f.traceSeed(ctx, c, s.failedSeed, r, p)
 	}
@@ -167,6 +173,7 @@ type seedSearch struct {
 	first       *v1alpha1.PosTest // with the first seed
 	failed      *v1alpha1.PosTest // with the smallest seed that did not pass
 	failedSeed  uint64
+	results     []testreport.StepResult // in the order in which the seeds ended
 }
 
 // searchSeeds uses all cores. Seeds start in order and run to their end, so that the smallest failure is found.
@@ -191,6 +198,7 @@ func (f *testFlags) searchSeeds(ctx context.Context, c testCase, p *testreport.P
 			if i == 0 {
 				s.first = o.Test
 			}
+			s.results = append(s.results, f.resultsOf(o.Test, o.Seed)...)
 
 			if status := &o.Test.Status; status.Verdict == v1alpha1.VerdictPassed {
 				s.passed++

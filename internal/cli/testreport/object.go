@@ -16,8 +16,31 @@ const annotationPrefix = "report.posnet.dev/"
 // Objects is the output of the command test.
 type Objects struct {
 	output.OneOf
-	Test *v1alpha1.PosTest
-	List *v1alpha1.PosTestList
+	Test *testObject
+	List *testList
+}
+
+// testObject is a PosTest whose status can also have results. Because -f ignores a status, it stays valid as input.
+type testObject struct {
+	metav1.TypeMeta   `json:",inline"`
+	metav1.ObjectMeta `json:"metadata,omitempty"`
+
+	Spec   v1alpha1.PosTestSpec `json:"spec"`
+	Status testStatus           `json:"status,omitzero"`
+}
+
+type testStatus struct {
+	v1alpha1.PosTestStatus `json:",inline"`
+
+	Results []StepResult `json:"results,omitempty"`
+}
+
+// testList is a PosTestList.
+type testList struct {
+	metav1.TypeMeta `json:",inline"`
+	metav1.ListMeta `json:"metadata,omitempty"`
+
+	Items []testObject `json:"items"`
 }
 
 // Object returns one run as a PosTest, and several as a PosTestList.
@@ -26,7 +49,7 @@ func Object(runs []*Run) Objects {
 		return Objects{Test: runs[0].object()}
 	}
 
-	list := &v1alpha1.PosTestList{}
+	list := &testList{}
 	list.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.TestKind + "List"))
 	for _, r := range runs {
 		list.Items = append(list.Items, *r.object())
@@ -34,7 +57,7 @@ func Object(runs []*Run) Objects {
 	return Objects{List: list}
 }
 
-func (r *Run) object() *v1alpha1.PosTest {
+func (r *Run) object() *testObject {
 	t := r.Test.DeepCopy()
 	t.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.TestKind))
 
@@ -47,5 +70,5 @@ func (r *Run) object() *v1alpha1.PosTest {
 	if r.Command != nil {
 		metav1.SetMetaDataAnnotation(&t.ObjectMeta, annotationPrefix+"command-output", r.Command.Output)
 	}
-	return t
+	return &testObject{TypeMeta: t.TypeMeta, ObjectMeta: t.ObjectMeta, Spec: t.Spec, Status: testStatus{t.Status, r.Results}}
 }

@@ -38,6 +38,8 @@ type Run struct {
 	Logs   string // a path, or for a cluster a shell command
 	Note   string // qualifies the verdict
 
+	Results []StepResult // of all seeds of --seeds
+
 	Experiments string // how the search for the cause went
 	finding     string // their result, with which the cause ends
 
