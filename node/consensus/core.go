@@ -3,6 +3,7 @@ package consensus
 import (
 	"time"
 
+	"github.com/posnet/posnet/node/internal/transition"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -19,7 +20,8 @@ type Core struct {
 	timers [NumTimerKinds]Timer // pending timer of each kind, or the zero value
 
 	heightState
-	actions []Action // result of the current Step
+	actions     []Action                // result of the current Step
+	transitions []transition.Transition // of the current Step
 }
 
 // heightState is the state that is reset at each height. Rounds are int64 because types.NoRound
@@ -79,6 +81,7 @@ func New(self types.PublicKey, proposeTimeout time.Duration) *Core {
 // irrelevant events have no effect.
 func (c *Core) Step(event Event) []Action {
 	c.actions = nil
+	c.transitions = c.transitions[:0]
 	c.dispatch(event)
 	c.advance()
 	return c.actions
@@ -116,6 +119,11 @@ func (c *Core) advance() {
 }
 
 func (c *Core) emit(a Action) { c.actions = append(c.actions, a) }
+
+func (c *Core) note(t transition.Transition) { c.transitions = append(c.transitions, t) }
+
+// Transitions returns what the core did in the last Step, and why. The result is valid until the next Step.
+func (c *Core) Transitions() []transition.Transition { return c.transitions }
 
 // heightInProgress reports whether the height has started and is not decided.
 func (c *Core) heightInProgress() bool {

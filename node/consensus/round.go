@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"github.com/posnet/posnet/node/internal/transition"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -8,6 +9,7 @@ import (
 // delay.
 func (c *Core) startRound(round int64) {
 	c.round, c.buildRequested, c.gossip.progressed = round, false, true
+	c.note(transition.Transition{Kind: transition.RoundStarted, Round: uint32(round), Block: c.lockedBlock, LockedRound: c.lockedRound})
 	c.pruneRounds()
 	if round > 0 && round%int64(c.schedule.Len()) == 0 {
 		c.noteWithholding()
@@ -228,6 +230,7 @@ func (c *Core) tryNextRound() bool {
 func (c *Core) onTimeoutPrecommit(round int64) {
 	if c.heightInProgress() && round == c.round {
 		c.noteTimedOutRound()
+		c.note(transition.Transition{Kind: transition.PrecommitTimedOut, Round: uint32(round)})
 		c.startRound(c.round + 1)
 	}
 }

@@ -1,6 +1,9 @@
 package consensus
 
-import "github.com/posnet/posnet/node/types"
+import (
+	"github.com/posnet/posnet/node/internal/transition"
+	"github.com/posnet/posnet/node/types"
+)
 
 // tryPrevote is lines 22 to 33.
 func (c *Core) tryPrevote() bool {
@@ -12,36 +15,40 @@ func (c *Core) tryPrevote() bool {
 		c.step = StepPrevote
 		return true
 	}
-	block, ok := c.choosePrevote(r)
-	if ok {
-		c.prevote(block)
+	cause, ok := c.choosePrevote(r)
+	switch {
+	case !ok:
+		return false
+	case cause == transition.ValidBlock:
+		c.prevote(r.proposal.Block(), cause)
+	default:
+		c.prevote(types.Hash{}, cause)
 	}
-	return ok
+	return true
 }
 
-// choosePrevote returns the block to prevote, or the zero hash for nil. ok is false if this is not
-// known yet.
-func (c *Core) choosePrevote(r *round) (block types.Hash, ok bool) {
-	null := types.Hash{}
+// choosePrevote returns ValidBlock to prevote the proposed block, or the cause of a prevote for nil. ok is false if
+// this is not known yet.
+func (c *Core) choosePrevote(r *round) (cause transition.Cause, ok bool) {
 	p := r.proposal
 	switch {
-	case r.prevotes.quorumFor(null):
-		return null, true // no block can get a quorum
+	case r.prevotes.quorumFor(types.Hash{}):
+		return transition.NoQuorumLeft, true
 	case p == nil:
-		return null, c.noProposalExpected(r)
+		return c.noProposalExpected(r)
 	case p.ValidRound >= 0 && !c.getOrCreateRound(p.ValidRound).prevotes.quorumFor(p.Block()):
 		c.requestPOL(r)
-		return null, false // line 28: wait for the prevotes of the valid round
+		return 0, false // line 28: wait for the prevotes of the valid round
 	case c.lockedRound > p.ValidRound && c.lockedBlock != p.Block():
-		return null, true // lines 23 and 29: locked on another block
+		return transition.Locked, true // lines 23 and 29
 	}
 	switch c.checkBlock(c.findBlock(p.Block())) {
 	case valid:
-		return p.Block(), true
+		return transition.ValidBlock, true
 	case invalid:
-		return null, true
+		return transition.InvalidBlock, true
 	}
-	return null, false
+	return 0, false
 }
 
 // requestPOL requests the prevotes that justify a repeated proposal from the proposer. If it does
@@ -54,13 +61,15 @@ func (c *Core) requestPOL(r *round) {
 }
 
 // noProposalExpected reports whether the proposer passed, is disconnected, or is in a later round.
-func (c *Core) noProposalExpected(r *round) bool {
+func (c *Core) noProposalExpected(r *round) (cause transition.Cause, ok bool) {
 	proposer := c.slotAt(r.number).Proposer
-	if i, ok := c.validators.Find(proposer); ok && c.highestRounds[i] > r.number {
-		return true
+	i, isValidator := c.validators.Find(proposer)
+	hasLeft := isValidator && c.highestRounds[i] > r.number
+	if hasLeft || r.pass != nil {
+		return transition.Passed, true
 	}
 
-	return r.pass != nil || proposer != c.self && c.disconnected[proposer]
+	return transition.Disconnected, proposer != c.self && c.disconnected[proposer]
 }
 
 // checkBlock returns the validation status of a block and requests the validation if necessary. b
@@ -87,10 +96,15 @@ func (c *Core) hasPrevoteQuorum(block types.Hash) bool {
 	return false
 }
 
-func (c *Core) prevote(block types.Hash) {
+func (c *Core) prevote(block types.Hash, cause transition.Cause) {
 	c.step, c.gossip.progressed = StepPrevote, true
 	own := &c.currentRound().signed
-	if c.maySign() && !own.prevote {
+	if own.prevote {
+		return
+	}
+
+	c.note(transition.Transition{Kind: transition.Prevoted, Round: uint32(c.round), Block: block, Cause: cause})
+	if c.maySign() {
 		own.prevote = true
 		c.emit(Sign{Message: c.newVote(types.Prevote, block)})
 	}
@@ -100,7 +114,7 @@ func (c *Core) prevote(block types.Hash) {
 func (c *Core) onTimeoutPropose(round int64) {
 	if c.step == StepPropose && round == c.round {
 		c.noteTimedOutRound()
-		c.prevote(types.Hash{})
+		c.prevote(types.Hash{}, transition.Timeout)
 	}
 }
 
@@ -119,7 +133,7 @@ func (c *Core) tryPrecommit() bool {
 		return true
 	}
 	if r.prevotes.quorumFor(types.Hash{}) || r.prevotes.noQuorumPossible() {
-		c.precommit(types.Hash{})
+		c.precommit(types.Hash{}, transition.NoQuorumLeft)
 		return true
 	}
 	if !r.timerStarted[PrevoteTimer] && c.quorumVotedOrLeft(&r.prevotes) {
@@ -139,14 +153,19 @@ func (c *Core) tryLock(hash types.Hash) bool {
 	c.lockedBlock, c.lockedRound = hash, c.round
 	c.lockReturned = false
 	c.validBlock, c.validRound = b, c.round
-	c.precommit(hash)
+	c.precommit(hash, transition.ValidBlock)
 	return true
 }
 
-func (c *Core) precommit(block types.Hash) {
+func (c *Core) precommit(block types.Hash, cause transition.Cause) {
 	c.step, c.gossip.progressed = StepPrecommit, true
 	own := &c.currentRound().signed
-	if c.maySign() && !own.precommit {
+	if own.precommit {
+		return
+	}
+
+	c.note(transition.Transition{Kind: transition.Precommitted, Round: uint32(c.round), Block: block, Cause: cause})
+	if c.maySign() {
 		own.precommit = true
 		c.emit(Sign{Message: c.newVote(types.Precommit, block), Lock: c.buildLock(block)})
 	}
@@ -169,7 +188,7 @@ func (c *Core) buildLock(hash types.Hash) *Lock {
 func (c *Core) onTimeoutPrevote(round int64) {
 	if c.step == StepPrevote && round == c.round {
 		c.noteTimedOutRound()
-		c.precommit(types.Hash{})
+		c.precommit(types.Hash{}, transition.Timeout)
 	}
 }
 
@@ -203,10 +222,10 @@ func (c *Core) onVotingAllowed(e VotingAllowed) {
 	case c.step == StepPropose && c.isProposer() && !c.buildRequested:
 		c.propose()
 	case c.step == StepPrevote:
-		c.prevote(types.Hash{})
+		c.prevote(types.Hash{}, transition.Suspended)
 	case c.step == StepPrecommit && c.lockedRound == c.round:
-		c.precommit(c.lockedBlock)
+		c.precommit(c.lockedBlock, transition.ValidBlock)
 	case c.step == StepPrecommit:
-		c.precommit(types.Hash{})
+		c.precommit(types.Hash{}, transition.Suspended)
 	}
 }
