@@ -150,6 +150,14 @@ func (c *Client) Draw(ctx context.Context, height uint64, limit int) (out messag
 	return out, c.Do(ctx, message.OpDraw, heightArgs{height, limit}, &out)
 }
 
+// Rounds returns the proposals, votes and timeouts of a height (0: the one in progress), as the node saw them.
+func (c *Client) Rounds(ctx context.Context, height uint64) (out message.Rounds, err error) {
+	return out, c.Do(ctx, message.OpRounds, struct {
+		heightArgs
+		minHeightArgs
+	}{heightArgs{Height: height}, c.minHeightArgs()}, &out)
+}
+
 // Fairness returns the fairness audit of all draws so far.
 func (c *Client) Fairness(ctx context.Context) (out message.Fairness, err error) {
 	return out, c.Do(ctx, message.OpFairness, nil, &out)

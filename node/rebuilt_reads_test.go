@@ -29,9 +29,10 @@ const readsPerOperation = 12
 
 type object = map[string]any
 
-// writes change a node or a connection. Any other operation of the API's table needs an entry in argumentsOf.
+// writes change a node or a connection, and rounds is no part of the chain. Any other operation of the API's table needs an entry in argumentsOf.
 var writes = []message.Op{
 	message.OpMerge, message.OpUnsubscribe, message.OpJoin, message.OpLeave, message.OpChallenge, message.OpFaults, message.OpMine,
+	message.OpRounds,
 }
 
 // comparison sends the same reads to two nodes.

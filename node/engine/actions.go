@@ -24,6 +24,7 @@ func (e *Engine) executeAction(action consensus.Action) []consensus.Event {
 	case consensus.CheckBlock:
 		return e.proposals.Check(a.Proposal, a.HasQuorum)
 	case consensus.Decide:
+		e.rounds.Decide(&a.Certificate)
 		return e.decide(&a.Certificate)
 	case consensus.SetTimer:
 		e.setTimer(a)
@@ -70,6 +71,7 @@ func (e *Engine) sign(a consensus.Sign) []consensus.Event {
 		e.proposals.Lock(a.Lock.Proposal.Block())
 	}
 
+	e.rounds.Verified(e.self, message, e.chain.Next().Validators)
 	e.sendMessage(a.To, message)
 	e.duties.OnSigned(message)
 	if vote, ok := message.(*types.Vote); ok {
@@ -121,6 +123,7 @@ func (e *Engine) setTimer(a consensus.SetTimer) {
 	var extra time.Duration
 	if a.Timer.Kind == consensus.ProposeTimer {
 		extra = e.duties.OnProposeTimer(a.Timer)
+		e.rounds.AwaitProposal(a.Timer, a.After+extra)
 	}
 
 	e.clock.AfterFunc(a.After+extra, func() { e.postEvent(consensus.TimerFired{Timer: a.Timer}) })

@@ -67,14 +67,22 @@ func (b Backend) Status(ctx context.Context) (message.Status, error) {
 	return s, nil
 }
 
-// Winners implements rpc.Backend. It adds the commit times. The receiver is a value, as that of Status.
+// Winners implements rpc.Backend. It adds the times and rounds of the commits. The receiver is a value, as that of Status.
 func (b Backend) Winners(ctx context.Context, height uint64, limit int) ([]message.Winner, error) {
 	winners, err := b.Reader.Winners(ctx, height, limit)
 	for i, w := range winners {
 		winners[i].CommitTime = message.Timestamp(b.engine.commitTimes.get(w.Height))
+		if round, ok := b.engine.rounds.CommittedRound(w.Height); ok && round > w.Round {
+			winners[i].CommitRound = round
+		}
 	}
 
 	return winners, err
+}
+
+// Rounds returns what this node saw of a height from 1 to Head+1; 0 means Head+1.
+func (b *Backend) Rounds(height uint64) message.Rounds {
+	return b.engine.rounds.Report(cmp.Or(height, b.Head()+1), b.engine.consensusStatus.Load())
 }
 
 // Validators implements rpc.Backend. It adds the heights of votes. The receiver is a value, as that of Status.

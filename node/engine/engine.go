@@ -34,6 +34,7 @@ import (
 	"github.com/posnet/posnet/node/internal/proposals"
 	"github.com/posnet/posnet/node/internal/proposer"
 	"github.com/posnet/posnet/node/internal/pruning"
+	"github.com/posnet/posnet/node/internal/rounds"
 	"github.com/posnet/posnet/node/internal/voteaudit"
 	"github.com/posnet/posnet/node/internal/voting"
 	"github.com/posnet/posnet/node/loglimit"
@@ -98,6 +99,7 @@ type Engine struct {
 	voting          *voting.Guard
 	evidence        *evidence.Collector
 	voteAudit       voteaudit.Auditor
+	rounds          *rounds.Recorder
 	duties          duties.Duties
 	requests        duties.Requests
 
@@ -221,6 +223,7 @@ func (e *Engine) step(event consensus.Event) {
 	events := []consensus.Event{event}
 	for len(events) > 0 {
 		actions := e.core.Step(events[0])
+		e.rounds.Observe(events[0], e.core.Transitions())
 		step := e.core.CurrentStep()
 		e.admission.SetDeciding(step >= consensus.StepPropose && step <= consensus.StepPrecommit)
 		e.admission.CombineGossip(e.gossipSlack(step))

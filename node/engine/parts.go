@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/node/internal/peering"
 	"github.com/posnet/posnet/node/internal/proposals"
 	"github.com/posnet/posnet/node/internal/proposer"
+	"github.com/posnet/posnet/node/internal/rounds"
 	"github.com/posnet/posnet/node/internal/voting"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/pool"
@@ -49,6 +50,10 @@ func (e *Engine) wire(rule *blockbuilder.Rule) (err error) {
 	e.auditor = fairness.NewAuditor(e.chain, e.log)
 	e.voteBatcher = e.newVoteBatcher()
 	e.initSync()
+	e.rounds = rounds.NewRecorder(rounds.Config{
+		Self: e.self, Name: o.Config.Name, Head: e.chain.Head().Height, Clock: e.clock, Logger: e.log,
+		IsConnected: func(peer types.PublicKey) bool { return e.peers.Get(peer).Connected },
+	})
 	e.initRecords()
 	e.initHealth()
 	e.peering = e.newPeering()
@@ -176,7 +181,7 @@ func (e *Engine) initBlocks(rule *blockbuilder.Rule) {
 
 		Chain: e.chain, Pool: e.pool, Verifier: e.verifier, Admission: e.admission, System: e.duties,
 		Peers: e.peers, Links: o.Links, Clock: e.clock, Logger: e.log,
-		Decide: e.decide, Step: e.step, Enqueue: e.enqueueCall,
+		Decide: e.decide, Step: e.step, Enqueue: e.enqueueCall, OnRejected: e.rounds.Reject,
 	})
 	e.builder = &proposer.Builder{Config: proposer.Config{
 		Self: e.self, VRFKey: o.Keys.VRF, Params: o.Genesis.Params,

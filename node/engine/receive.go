@@ -64,7 +64,7 @@ func (e *Engine) receiveSigned(from types.PublicKey, kind p2p.Kind, payload []by
 	if err != nil {
 		return err
 	}
-	e.evidence.Observe(m)
+	earlier, isConflict := e.evidence.Observe(m)
 	e.duties.Observe(from, m)
 
 	height, signer, _ := m.Signed()
@@ -72,6 +72,11 @@ func (e *Engine) receiveSigned(from types.PublicKey, kind p2p.Kind, payload []by
 	validators := view.State().Validators(height)
 	isDecided := height <= view.State().Height()
 	view.Close()
+
+	e.rounds.Arrived(from, m, validators)
+	if isConflict {
+		e.rounds.Equivocated(from, earlier, m, validators)
+	}
 
 	vote, isVote := m.(*types.Vote)
 	if isVote && signer == from {
@@ -93,8 +98,11 @@ func (e *Engine) receiveSigned(from types.PublicKey, kind p2p.Kind, payload []by
 
 	verified, err := types.VerifyMessage(m, e.network, validators)
 	if err != nil {
+		e.rounds.Refuted(from, m)
 		return err
 	}
+	e.rounds.Verified(from, m, validators)
+
 	if kind == p2p.KindVote && signer == e.self {
 		e.voting.ObserveOwnVote(height)
 	}
@@ -128,7 +136,11 @@ func (e *Engine) newVoteBatcher() *voteBatcher {
 			return height
 		},
 		deliver: e.postMessages,
-		reject:  func(peer types.PublicKey) { e.rejectMessage(peer, p2p.KindVote, types.ErrBadSignature) },
+		accept:  func(r *receivedVote) { e.rounds.Verified(r.peer, r.vote, r.validators) },
+		reject: func(r *receivedVote) {
+			e.rounds.Refuted(r.peer, r.vote)
+			e.rejectMessage(r.peer, p2p.KindVote, types.ErrBadSignature)
+		},
 	}
 }
 

@@ -92,6 +92,7 @@ func (t syncTarget) commitGroup(from types.PublicKey, blocks []blocksync.Block) 
 		if err != nil {
 			return nil, err
 		}
+		t.rounds.Fetch(b.Certificate, proposerSchedule{next})
 		if err := t.chain.Advance(chain.DecidedBlock{ExecutedBlock: x, Raw: b.Raw, Certificate: b.Certificate}); err != nil {
 			return nil, err
 		}

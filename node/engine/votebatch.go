@@ -34,9 +34,10 @@ type voteBatcher struct {
 	self    types.PublicKey
 	network types.Hash
 	clock   clock.Clock
-	head    func() uint64              // returns the height of the newest committed block
-	deliver func([]types.Verified)     // may block
-	reject  func(peer types.PublicKey) // is called for each vote with an invalid signature
+	head    func() uint64          // returns the height of the newest committed block
+	deliver func([]types.Verified) // may block
+	accept  func(*receivedVote)    // is called for each vote before it is delivered
+	reject  func(*receivedVote)    // is called for each vote with an invalid signature
 
 	mu     sync.Mutex
 	groups []*voteGroup
@@ -60,10 +61,11 @@ type voteGroup struct {
 
 // receivedVote is a vote and the peer that sent it, which need not be its signer.
 type receivedVote struct {
-	vote  *types.Vote
-	peer  types.PublicKey
-	stake uint64
-	valid bool // false until it is verified
+	vote       *types.Vote
+	peer       types.PublicKey
+	validators *types.ValidatorSet // of its height
+	stake      uint64
+	valid      bool // false until it is verified
 }
 
 // add takes a vote of the current or the next height, given the validators of that height. If it
@@ -79,7 +81,7 @@ func (b *voteBatcher) add(peer types.PublicKey, v *types.Vote, validators *types
 
 	b.mu.Lock()
 	b.prune(head)
-	checked, taken := b.addToGroup(b.group(v, validators), index, &receivedVote{vote: v, peer: peer})
+	checked, taken := b.addToGroup(b.group(v, validators), index, &receivedVote{vote: v, peer: peer, validators: validators})
 	b.mu.Unlock()
 
 	b.report(checked)
@@ -225,9 +227,10 @@ func (b *voteBatcher) report(checked []*receivedVote) {
 	verified := make([]types.Verified, 0, len(checked))
 	for _, r := range checked {
 		if r.valid {
+			b.accept(r)
 			verified = append(verified, types.AssumeVerified(r.vote))
 		} else {
-			b.reject(r.peer)
+			b.reject(r)
 		}
 	}
 

@@ -44,7 +44,8 @@ func newBatcherFixture(t rapid.TB, stakes ...uint64) *batcherFixture {
 		self:   f.keys[0].Public(),
 		clock:  &f.timers,
 		head:   func() uint64 { return f.committed },
-		reject: func(peer types.PublicKey) { f.rejected = append(f.rejected, peer) },
+		accept: func(*receivedVote) {},
+		reject: func(r *receivedVote) { f.rejected = append(f.rejected, r.peer) },
 		deliver: func(messages []types.Verified) {
 			f.batches = append(f.batches, len(messages))
 			for _, m := range messages {

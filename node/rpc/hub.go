@@ -120,7 +120,7 @@ func (h *hub) send(c *conn, event []byte, failure error) {
 }
 
 func (h *hub) readBlock(height uint64) (message.Block, message.Winner, error) {
-	b, _, err := h.server.backend.Block(h.server.ctx, height)
+	b, certificate, err := h.server.backend.Block(h.server.ctx, height)
 	if err != nil {
 		return message.Block{}, message.Winner{}, err
 	}
@@ -129,6 +129,9 @@ func (h *hub) readBlock(height uint64) (message.Block, message.Winner, error) {
 	block := message.NewBlock(b, nil, name, message.BlockOptions{})
 	winner := message.NewWinner(&b.Header, block.Hash, name)
 	winner.Records = blockstats.Records(b)
+	if certificate != nil && certificate.Round > winner.Round {
+		winner.CommitRound = certificate.Round
+	}
 
 	return block, winner, nil
 }

@@ -48,6 +48,7 @@ var handlers = map[message.Op]handler{
 	message.OpStakes:              runStakes,
 	message.OpEvents:              runEvents,
 	message.OpMine:                runMine,
+	message.OpRounds:              runRounds,
 }
 
 var operationNames string

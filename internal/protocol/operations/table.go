@@ -279,4 +279,10 @@ var All = []Operation{
 		},
 		Result: message.MiningStatus{},
 	},
+	{
+		Name:    message.OpRounds,
+		Summary: "The proposals, votes and timeouts of a height, as this node saw them.",
+		Args:    []Field{Optional("height", Count, "By default, the height in progress."), minHeight},
+		Result:  message.Rounds{},
+	},
 }

@@ -54,19 +54,23 @@ func (c *Collector) StartHeight() {
 	c.detector.Watch(next.Height+1, next.NextValidators)
 }
 
-// Observe compares an unverified message with the earlier ones of its signer. The main loop
-// must not call it.
-func (c *Collector) Observe(m types.SignedMessage) {
+// Observe compares an unverified message with the earlier ones of its signer. If it conflicts with one, both are
+// verified, and Observe returns what the earlier one says. The main loop must not call it.
+func (c *Collector) Observe(m types.SignedMessage) (earlier types.ProposalSignature, isConflict bool) {
 	switch m := m.(type) {
 	case *types.Vote:
 		if evidence := c.detector.ObserveVote(m); evidence != nil {
 			c.Enqueue(func() { c.AddVotes(*evidence) })
+			return evidence.DoubleSign().First, true
 		}
 	case *types.Proposal:
 		if evidence := c.detector.ObserveProposal(m); evidence != nil {
 			c.Enqueue(func() { c.addProposals(*evidence, m) })
+			return evidence.First, true
 		}
 	}
+
+	return types.ProposalSignature{}, false
 }
 
 // VoteHeight returns the newest height with both votes of a validator for a block; 0: there are no recent ones.

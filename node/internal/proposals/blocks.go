@@ -42,6 +42,8 @@ type Config struct {
 	Decide  func(*types.Certificate) []consensus.Event // commits a decided block that was missing
 	Step    func(consensus.Event)                      // passes an event to the core
 	Enqueue func(call func())                          // makes a call on the main loop
+
+	OnRejected func(p *types.Proposal, reason error)
 }
 
 // Blocks holds the proposed blocks of the current height. Only the main loop may call its methods.
@@ -186,6 +188,7 @@ func (b *Blocks) retry(p *types.Proposal) {
 // reject notifies the core that a block is invalid. It may be valid in a later round.
 func (b *Blocks) reject(p *types.Proposal, reason error) []consensus.Event {
 	b.Client.Cancel(p.Block())
+	b.OnRejected(p, reason)
 	b.Logger.Warn("proposed block is invalid", "peer", p.Validator.Short(), "height", p.Height, "round", p.Round, "error", reason)
 	return []consensus.Event{consensus.BlockChecked{Block: p.Block()}}
 }

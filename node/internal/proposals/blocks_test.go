@@ -16,6 +16,7 @@ func TestDecidedBlockWaitsForItsRecords(t *testing.T) {
 		b := New(Config{
 			Chain: n.Chain, Pool: n.Pool, Verifier: n.Verifier, Admission: n.Admission, System: duties.None(duties.Config{}),
 			Peers: n.Peers, Links: n, Clock: n.Clock, Logger: n.Logger, Step: n.Step, Enqueue: n.Enqueue,
+			OnRejected: func(*types.Proposal, error) {},
 			Decide: func(c *types.Certificate) []consensus.Event {
 				decided = c
 				return nil

@@ -33,6 +33,9 @@ type Winner struct {
 	// CommitTime is when this node decided the block. It is 0 for old blocks, for those from before the node's start,
 	// and for those that it got by block sync.
 	CommitTime Timestamp `json:"commitTime,omitzero"`
+	// CommitRound is the round that committed the block, if that is later than Round, in which it was first proposed.
+	// A node can omit it for a height whose rounds it has forgotten.
+	CommitRound uint32 `json:"commitRound,omitempty"`
 }
 
 // NewWinner returns the winner of a block. name is the name of the proposer. Records is that of the header,

@@ -40,6 +40,7 @@ const (
 	OpLeave               Op = "leave"
 	OpEvents              Op = "events"
 	OpMine                Op = "mine"
+	OpRounds              Op = "rounds"
 )
 
 // Topic is a stream of events to which a connection can subscribe.

@@ -679,6 +679,13 @@ export interface Requests {
   events: EventQuery & { minHeight?: number };
   /** Build blocks at full speed, on an order signed by the authority. */
   mine: MiningOrder;
+  /** The proposals, votes and timeouts of a height, as this node saw them. */
+  rounds: {
+    /** By default, the height in progress. */
+    height?: number;
+    /** Wait until the node has this block. */
+    minHeight?: number;
+  };
 }
 
 /** The response of each operation. */
@@ -755,6 +762,136 @@ export interface Responses {
   mine: {
     /** the height of the node's newest block when the order arrived */
     head: number;
+  };
+  rounds: {
+    height: number;
+    /** the name of this node */
+    node: string;
+    state: string;
+    /** Step is what this node waits for, as in Status. Only a height in progress has it. */
+    step?: string;
+    /** Resumed is set if this node restarted during the height. It has forgotten what arrived before. */
+    resumed?: boolean;
+    /** when this node began the first round; absent without rounds */
+    start?: string;
+    /** until this node knew the decision, or until now */
+    durationMs: number;
+    /** 0 without validators */
+    totalStake: number;
+    /** the least that is more than two thirds */
+    quorumStake: number;
+    /** by descending stake; empty if the node has no record */
+    validators: {
+      name: string;
+      key: string;
+      stake: number;
+      /** not connected to this node now; only in a height in progress */
+      offline?: boolean;
+    }[];
+    /** Rounds is in ascending order. A height with many rounds keeps its first and its newest ones, so the numbers can
+     * have a gap. The list is empty while the network is idle, and if the node has no record. */
+    rounds: {
+      round: number;
+      /** the name of the validator that was drawn, or of the guest's host */
+      proposer: string;
+      /** the session of the guest that was drawn */
+      guest?: string;
+      outcome: string;
+      /** of a failed round */
+      reason?: string;
+      /** "prevote" or "precommit", for the reasons that concern votes */
+      step?: string;
+      /** why this node found the proposed block invalid, in English */
+      detail?: string;
+      /** the outcome and its reason as one English sentence */
+      message: string;
+      /** Skipped is set if this node never was in the round. StartMs and EndMs are then the time at which it passed it. */
+      skipped?: boolean;
+      startMs: number;
+      /** of a round in progress: now */
+      endMs: number;
+      /** how long after StartMs this node would wait for the proposal */
+      limitMs?: number;
+      /** of this node, when the round began */
+      lock?: {
+        round: number;
+        block: string;
+      };
+      /** two only if both are verified */
+      proposals: {
+        atMs: number;
+        block: string;
+        /** ValidRound is set if the block is proposed again. It is the earlier round in which it had a quorum of prevotes. */
+        validRound?: number;
+        /** see RoundVote */
+        relayed?: boolean;
+        /** see RoundVote */
+        unverified?: boolean;
+      }[];
+      /** when the proposer reported that it has no block */
+      passMs?: number;
+      prevotes: {
+        /** by time; a validator has two only if both are verified */
+        votes: {
+          /** the name */
+          validator: string;
+          atMs: number;
+          /** absent: nil, a vote for no block */
+          block?: string;
+          /** Relayed is set if the message came from another node than its signer. AtMs is then the time of its verification. */
+          relayed?: boolean;
+          /** Unverified is set if the message came over its signer's connection, and this node had no need to check the signature. */
+          unverified?: boolean;
+        }[];
+        /** of all validators that voted */
+        stake: number;
+        /** of the votes for nil */
+        nilStake: number;
+        /** with the most stake; absent if all votes are for nil */
+        block?: string;
+        /** of the votes for Block */
+        blockStake: number;
+        /** QuorumMs is when the votes for Block, or else those for nil, reached Rounds.QuorumStake. */
+        quorumMs?: number;
+        /** why this node voted nil */
+        nilReason?: string;
+      };
+      precommits: {
+        /** by time; a validator has two only if both are verified */
+        votes: {
+          /** the name */
+          validator: string;
+          atMs: number;
+          /** absent: nil, a vote for no block */
+          block?: string;
+          /** Relayed is set if the message came from another node than its signer. AtMs is then the time of its verification. */
+          relayed?: boolean;
+          /** Unverified is set if the message came over its signer's connection, and this node had no need to check the signature. */
+          unverified?: boolean;
+        }[];
+        /** of all validators that voted */
+        stake: number;
+        /** of the votes for nil */
+        nilStake: number;
+        /** with the most stake; absent if all votes are for nil */
+        block?: string;
+        /** of the votes for Block */
+        blockStake: number;
+        /** QuorumMs is when the votes for Block, or else those for nil, reached Rounds.QuorumStake. */
+        quorumMs?: number;
+        /** why this node voted nil */
+        nilReason?: string;
+      };
+      /** of this node */
+      timeouts: {
+        /** "propose", "prevote" or "precommit" */
+        step: string;
+        atMs: number;
+      }[];
+      /** Unrecorded names the validators that were so far ahead that this node dropped some of their messages.
+       * One that the round lacks may have arrived. */
+      unrecorded?: string[];
+    }[];
   };
 }
 
@@ -1087,4 +1224,7 @@ export interface Winner {
   /** CommitTime is when this node decided the block. It is 0 for old blocks, for those from before the node's start,
    * and for those that it got by block sync. */
   commitTime?: string;
+  /** CommitRound is the round that committed the block, if that is later than Round, in which it was first proposed.
+   * A node can omit it for a height whose rounds it has forgotten. */
+  commitRound?: number;
 }

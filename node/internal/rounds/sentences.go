@@ -1,0 +1,130 @@
+package rounds
+
+import (
+	"fmt"
+
+	"github.com/posnet/posnet/node/consensus"
+	"github.com/posnet/posnet/node/internal/transition"
+	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
+)
+
+// describeFailure puts the reason of a failed round into words.
+func (f facts) describeFailure() string {
+	drawn := f.describeDraw()
+
+	switch f.Reason {
+	case message.RoundNotConnected:
+		if !f.Guest.IsZero() {
+			return fmt.Sprintf("%s, but %s was not connected", drawn, f.Proposer)
+		}
+		return drawn + ", but was not connected"
+	case message.RoundNoProposal:
+		return drawn + " and connected, but no proposal arrived " + f.describeWaitEnd()
+	case message.RoundPassed:
+		return drawn + ", but had no block to propose, and passed"
+	case message.RoundLateProposal:
+		return fmt.Sprintf("%s, but the proposal arrived after %s; %s", drawn, f.proposalDelay(), f.describeLimit())
+	case message.RoundUnchecked:
+		return fmt.Sprintf("%s proposed after %s, but this node could not check the block within %s",
+			f.Proposer, f.proposalDelay(), formatMs(f.LimitMs))
+	case message.RoundInvalidBlock:
+		if f.Detail == "" {
+			return f.Proposer + " proposed an invalid block"
+		}
+		return f.Proposer + " proposed an invalid block: " + f.Detail
+	case message.RoundTwoProposals:
+		return f.Proposer + " sent two different proposals"
+	case message.RoundLocked:
+		return f.Proposer + " proposed, but this node was locked on another block"
+	case message.RoundMissed:
+		return drawn + ", but this node was behind, and missed the round or a part of it"
+	default:
+		return drawn + ", but " + f.describeVotes()
+	}
+}
+
+func (f facts) describeDraw() string {
+	if !f.Guest.IsZero() {
+		return "a guest of " + f.Proposer + " was drawn"
+	}
+	return f.Proposer + " was drawn"
+}
+
+func (f facts) proposalDelay() string { return formatMs(f.Proposals[0].AtMs - f.StartMs) }
+
+// describeWaitEnd says for how long this node has waited. The last node to time out sees the others give up first.
+func (f facts) describeWaitEnd() string {
+	if f.prevote.cause == transition.Timeout {
+		return "within " + formatMs(f.LimitMs)
+	}
+	return fmt.Sprintf("before the others gave up, after %s", formatMs(f.prevote.atMs-f.StartMs))
+}
+
+func (f facts) describeLimit() string {
+	if f.Proposals[0].AtMs-f.StartMs > f.LimitMs {
+		return "the limit is " + formatMs(f.LimitMs)
+	}
+	return "the others had given up after " + formatMs(f.prevote.atMs-f.StartMs)
+}
+
+func (f facts) describeVotes() string {
+	votes := f.Prevotes
+	if f.Step == types.Precommit.String() {
+		votes = f.Precommits
+	}
+
+	switch {
+	case f.Reason == message.RoundLateVotes:
+		return fmt.Sprintf("this node had stopped waiting before it counted a quorum of %ss", f.Step)
+	case votes.BlockStake == 0 && votes.NilStake >= f.quorum:
+		return fmt.Sprintf("%d of %d stake sent a %s for nil, and none for a block", votes.NilStake, f.total, f.Step)
+	case f.Reason == message.RoundTooFewVotes:
+		return fmt.Sprintf("only %d of %d stake sent a %s (%d needed)", votes.Stake, f.total, f.Step, f.quorum)
+	default:
+		return fmt.Sprintf("the %ss were split: %d of %d stake for the block, and %d for nil (%d needed)",
+			f.Step, votes.BlockStake, f.total, votes.NilStake, f.quorum)
+	}
+}
+
+// describeCommit takes the stake of the certificate, which a node that has fetched the block did not see arrive.
+func (f facts) describeCommit(certified uint64) string {
+	return fmt.Sprintf("%s proposed, and %d of %d stake committed (%d needed)",
+		f.Proposer, max(certified, f.Precommits.BlockStake), f.total, f.quorum)
+}
+
+func (f facts) describeAbandoned(committed uint32) string {
+	return fmt.Sprintf("%s, but late precommits decided round %d", f.describeDraw(), committed)
+}
+
+func (f facts) describeWait(step consensus.Step) string {
+	waitsFor := func(kind types.VoteKind, votes message.RoundVotes) string {
+		return fmt.Sprintf("%s; this node waits for %ss, and has those of %d of %d stake (%d needed)",
+			f.describeDraw(), kind, votes.Stake, f.total, f.quorum)
+	}
+
+	switch {
+	case step == consensus.StepPrevote:
+		return waitsFor(types.Prevote, f.Prevotes)
+	case step == consensus.StepPrecommit:
+		return waitsFor(types.Precommit, f.Precommits)
+	case step == consensus.StepScheduleRestart:
+		return f.describeDraw() + "; all participants have had a turn, so this node pauses before the round"
+	case len(f.Proposals) > 0:
+		return f.Proposer + " proposed, and this node checks the block"
+	default:
+		return f.describeDraw() + ", and this node waits for the proposal"
+	}
+}
+
+// formatMs returns a duration with three digits at most, such as "12 ms" or "3.04 s".
+func formatMs(ms float64) string {
+	switch ms = max(ms, 0); {
+	case ms < 999.5:
+		return fmt.Sprintf("%.0f ms", ms)
+	case ms < 100_000:
+		return fmt.Sprintf("%.3g s", ms/1000)
+	default:
+		return fmt.Sprintf("%.0f s", ms/1000)
+	}
+}
