@@ -24,6 +24,7 @@ const recentEvents = 10
 type accountDelegations struct {
 	message.Delegations
 	accountEvents
+	Earnings *earnings `json:"earnings,omitempty"` // absent if they are unknown
 }
 
 // NewDelegations returns the command delegations.
@@ -37,6 +38,10 @@ func NewDelegations(node endpoint.Endpoint) *cobra.Command {
   PENDING     tokens that will be bonded at the end of the epoch
   EXITING     the part of BONDED that starts to unbond at the end of the epoch
   UNBONDING   tokens that return to the balance after the unbonding period
+
+The totals of earned and lost tokens include delegations that have ended, but
+no commission. They are left out if the node has pruned old events, or if the
+account has more than 1,000 deposits, refunds, payouts and slashes.
 
 A second table lists the newest events of the account, such as payouts and
 tokens lost to slashing.
@@ -69,11 +74,19 @@ tokens lost to slashing.
 		if err != nil {
 			return err
 		}
+
+		totals, err := fetchEarnings(ctx, c, list, events)
+		if err != nil {
+			return err
+		}
 		if format != "" {
-			return format.Print(cmd, accountDelegations{list, events}, "")
+			return format.Print(cmd, accountDelegations{list, events, totals}, "")
 		}
 
 		text := formatDelegations(list)
+		if hasDelegated := len(list.Delegations) > 0 || len(events.Events) > 0; hasDelegated && totals != nil {
+			text += "\n" + totals.String()
+		}
 		if len(events.Events) > 0 {
 			text += "\n\n" + knownNames(ctx, c).formatEvents(events.Events, time.Now())
 		}
