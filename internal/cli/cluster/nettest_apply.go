@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"time"
 
@@ -62,6 +63,12 @@ func readBatches(files []string, oneByOne bool, errs io.Writer) ([]batch, error)
 func groupObjects(objects []map[string]any, oneByOne bool) ([]batch, error) {
 	var batches, tests []batch
 	for _, object := range objects {
+		// A report is a valid test, but its status can have fields that the CRD lacks. kubectl would reject those.
+		if object["kind"] == v1alpha1.TestKind {
+			object = maps.Clone(object)
+			delete(object, "status")
+		}
+
 		text, err := json.Marshal(object)
 		if err != nil {
 			return nil, err
@@ -77,7 +84,6 @@ func groupObjects(objects []map[string]any, oneByOne bool) ([]batch, error) {
 			if err := json.Unmarshal(text, b.test); err != nil {
 				return nil, err
 			}
-			b.test.Status = v1alpha1.PosTestStatus{}
 			tests = append(tests, b)
 			continue
 		}

@@ -29,6 +29,27 @@ func TestFinishedTestIsNotDeleted(t *testing.T) {
 	}
 }
 
+// The report of a simulation has a status with fields that the CRD lacks.
+func TestStatusOfTestIsNotApplied(t *testing.T) {
+	for _, oneByOne := range []bool{false, true} {
+		report := map[string]any{
+			"kind":   v1alpha1.TestKind,
+			"spec":   map[string]any{"network": "net"},
+			"status": map[string]any{"verdict": "Passed", "results": []any{map[string]any{"seed": 1}}},
+		}
+
+		batches, err := groupObjects([]map[string]any{report}, oneByOne)
+		if err != nil || len(batches) != 1 {
+			t.Fatalf("got %d batches and the error %v", len(batches), err)
+		}
+
+		const want = `{"kind":"PosTest","spec":{"network":"net"}}`
+		if got := strings.TrimSpace(string(batches[0].objects)); got != want {
+			t.Errorf("oneByOne=%v: got %s, want %s", oneByOne, got, want)
+		}
+	}
+}
+
 func TestEarlierRunIsNoted(t *testing.T) {
 	for name, tt := range map[string]struct {
 		status v1alpha1.PosTestStatus
