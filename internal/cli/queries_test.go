@@ -92,6 +92,8 @@ var queryCommands = map[string][]queryCase{
 		{cutOff, "", mayLag + `(?s:.*)node bob has no block yet`},
 		{pruned, "", `(?s)\Aheight +8\n.*records +0\n\z`},
 		{pruned, "2", `has pruned block 2: its oldest is block 5`},
+		{current, "9000 --rounds", `not known yet`},
+		{cutOff, "--rounds", mayLag + `(?s:.*)block 1 is (next|in progress)`},
 	},
 	"proof": {
 		{current, "UNKNOWN", `\Arecord \w+ is neither .* its newest block is \d+`},
@@ -137,6 +139,7 @@ var queryOperations = map[string][]queryCase{
 	"events":     {{cutOff, `"to":1`, `"head":0`}, {pruned, `"to":2`, `"Pruned"`}},
 	"validators": {{cutOff, `"height":2`, `not known yet`}, {pruned, `"height":2`, `"Pruned"`}},
 	"draw":       {{cutOff, `"height":2`, `not known yet`}, {pruned, `"height":2`, `"Pruned"`}},
+	"rounds":     {{cutOff, `"height":2`, `not known yet`}, {pruned, `"height":2`, `"state":"(decided|forgotten)"`}},
 	"stakes":     {{cutOff, `"from":2`, `not known yet`}},
 
 	// A chain has no gaps, so an empty page always means that the node lacks the block.

@@ -23,8 +23,16 @@ const newestBlock = -1
 
 // blockCommand has the flags of the command block.
 type blockCommand struct {
-	node   endpoint.Endpoint
-	format output.Format[message.Block]
+	node       endpoint.Endpoint
+	format     output.Format[blockResult]
+	showRounds bool
+}
+
+// blockResult is the block, or with --rounds its rounds.
+type blockResult struct {
+	output.OneOf
+	Block  *message.Block
+	Rounds *message.Rounds
 }
 
 // NewBlock returns the command block.
@@ -32,16 +40,26 @@ func NewBlock(node endpoint.Endpoint) *cobra.Command {
 	b := &blockCommand{node: node}
 	cmd := &cobra.Command{
 		Use:   "block [HEIGHT | HASH]",
-		Short: "Print a block with its records",
+		Short: "Print a block with its records, or the votes on it",
 		Long: `Print a block, by default the newest one, with its records in their order.
 For the newest 1000 blocks, a HASH can be as short as "posnet status" shows it.
 
 The table shows the data of a transfer in quotes if it is text, and otherwise as
 hex. Use -o json to get the block as the client API returns it. That has the
 complete data as hex, and with staking also the record that lists the signers
-of the previous block.`,
+of the previous block.
+
+If a block needed several rounds, a line says why each earlier one failed. With
+--rounds, the command prints the proposal, the votes and the timeouts of each
+round instead of the block, as one node saw them. A node remembers them for
+recent heights, until it restarts.
+
+--rounds also accepts the height in progress, which is its default. During a
+halt, it shows whose votes are missing.`,
 		Example: `  posnet block
-  posnet block 12 -o json`,
+  posnet block 12 -o json
+  posnet block 12 --rounds
+  posnet block --rounds`,
 		Args:              usage.Args("[BLOCK]"),
 		ValidArgsFunction: cobra.NoFileCompletions,
 		RunE:              b.run,
@@ -49,6 +67,7 @@ of the previous block.`,
 
 	node.AddFlags(cmd)
 	b.format.AddFlag(cmd)
+	cmd.Flags().BoolVar(&b.showRounds, "rounds", false, "print how the validators voted, by default on the height in progress")
 
 	return cmd
 }
@@ -71,6 +90,9 @@ func (b *blockCommand) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return c.ExplainUnknown(cmd.Context(), err, resolve.Need("the block"))
 	}
+	if b.showRounds {
+		return b.printRounds(cmd, c, height)
+	}
 	if height == newestBlock && c.Node.Height == 0 {
 		return fmt.Errorf("node %s has no block yet: send a transfer, or run %s",
 			c.Node.Name, endpoint.FindControls(cmd, b.node, c.Node).Command("mine"))
@@ -81,13 +103,14 @@ func (b *blockCommand) run(cmd *cobra.Command, args []string) error {
 		return c.ExplainPruned(cmd.Context(), err, readBlock(height).Need("the block"))
 	}
 	if b.format != "" {
-		return b.format.Print(cmd, block, "")
+		return b.format.Print(cmd, blockResult{Block: &block}, "")
 	}
+
+	text := formatTable(append(headerRows(block, time.Now()), readFailedRounds(cmd, c, block)...))
 
 	ctx, cancel := context.WithTimeout(cmd.Context(), endpoint.RequestTimeout)
 	defer cancel()
 
-	text := formatBlockHeader(block, time.Now())
 	if block.Count() > 0 {
 		text += "\n\n" + formatBlockRecords(ctx, c, block)
 	}
@@ -103,18 +126,18 @@ func readBlock(height int64) endpoint.Read[message.Block] {
 	}
 }
 
-func formatBlockHeader(b message.Block, now time.Time) string {
+func headerRows(b message.Block, now time.Time) []string {
 	name := printable.Line(b.Name, types.MaxNameBytes)
 	winner := conditions.WinnerName(message.Winner{Validator: name, Guest: b.Guest, Key: b.Validator})
 
-	return formatTable([]string{
+	return []string{
 		fmt.Sprintf("height\t%d", b.Index),
 		fmt.Sprintf("time\t%s (%s ago)", types.Time(b.Timestamp).Std().UTC().Format(time.RFC3339), output.Age(b.Timestamp, now)),
 		fmt.Sprintf("winner\t%s, in round %d", screen.FormatWinner(winner), b.Round),
 		fmt.Sprintf("hash\t%s", b.Hash),
 		fmt.Sprintf("previous\t%s", b.PrevHash),
 		fmt.Sprintf("records\t%d", b.Count()),
-	})
+	}
 }
 
 // formatBlockRecords leaves out the signers record, which no command counts.

@@ -186,6 +186,8 @@ sessions:
       - {setup: posnet mint mine 7, run: posnet balance mine -o json, prints: '"balance": 7\b'}
       - {setup: "posnet mint label:shop 8", run: "posnet history label:shop --limit 100 -o json", prints: '"amount": 8\b'}
       - {setup: posnet mine 12, run: posnet block 12 -o json, prints: '"index": 12\b'}
+      - {run: posnet block 12 --rounds, prints: 'block 12\b'}
+      - {run: posnet block --rounds, prints: 'block \d+ is (next|in progress)'}
       - {run: posnet watch, until: "posnet mine; grep -E 'alice|bob|carol|dave' out"}
       - {run: posnet snapshot save monday > monday.yaml, effect: "grep 'name: monday' monday.yaml"}
       - setup: |

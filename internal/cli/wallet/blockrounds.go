@@ -1,0 +1,105 @@
+package wallet
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/cli/endpoint"
+	"github.com/posnet/posnet/internal/cli/roundtext"
+	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
+)
+
+// maxErrorBytes keeps a node's error to a few lines.
+const maxErrorBytes = 200
+
+// printRounds prints the result of --rounds. Without a height, that is the one in progress.
+func (b *blockCommand) printRounds(cmd *cobra.Command, c *endpoint.Connection, height int64) error {
+	ctx, cancel := context.WithTimeout(cmd.Context(), endpoint.RequestTimeout)
+	defer cancel()
+
+	rounds, err := c.Rounds(ctx, uint64(max(height, 0)))
+	if isUnknownOperation(err) {
+		return fmt.Errorf("node %s is too old for --rounds: upgrade it to a release after 0.6.0, or select another node with %s",
+			nodeName(c), nodeFlag(cmd))
+	}
+	if err != nil {
+		return err
+	}
+
+	text := roundtext.Format(rounds)
+	isIdle := rounds.State == message.RoundsInProgress && len(rounds.Rounds) == 0
+	switch {
+	case isIdle && rounds.Height > 1:
+		text += fmt.Sprintf("\n\nfor the newest block, run \"%s\"", roundsCommand(cmd, rounds.Height-1))
+	case rounds.State == message.RoundsForgotten, rounds.State == message.RoundsFetched:
+		text += "\n\nanother node may know more: select it with " + nodeFlag(cmd)
+	}
+
+	return b.format.Print(cmd, blockResult{Rounds: &rounds}, text)
+}
+
+// readFailedRounds returns rows for the header of a block. It never fails, because the block is the result of the command.
+func readFailedRounds(cmd *cobra.Command, c *endpoint.Connection, block message.Block) (rows []string) {
+	ctx, cancel := context.WithTimeout(cmd.Context(), endpoint.RequestTimeout)
+	defer cancel()
+
+	rounds, err := c.Rounds(ctx, block.Index)
+	lines, isExplained := roundtext.Failures(block.Round, rounds, message.Draw{})
+	if !isExplained {
+		draw, _ := c.Draw(ctx, block.Index, message.MaxOrder) // without it, the lines say that the names are unknown
+		lines, _ = roundtext.Failures(block.Round, rounds, draw)
+	}
+
+	for _, line := range lines {
+		rows = append(rows, "failed\t"+line)
+	}
+	if line, isRepeated := roundtext.Repetition(block.Round, rounds); isRepeated {
+		rows = append(rows, "decided\t"+line)
+	}
+
+	switch {
+	case isExplained:
+	case isUnknownOperation(err):
+		rows = append(rows, "reason\tunknown: node "+nodeName(c)+" is too old to record rounds")
+	case err != nil:
+		rows = append(rows, "reason\tunknown: "+printable.Line(err.Error(), maxErrorBytes))
+	default:
+		rows = append(rows, "reason\tunknown: "+roundtext.ExplainGap(rounds))
+	}
+
+	if len(lines) > 0 && len(rounds.Rounds) > 0 {
+		rows = append(rows, fmt.Sprintf("votes\tto see what %s saw, run \"%s\"", nodeName(c), roundsCommand(cmd, block.Index)))
+	}
+	return rows
+}
+
+func isUnknownOperation(err error) bool {
+	rejection, ok := errors.AsType[*client.Error](err)
+	return ok && rejection.Reason == message.ReasonUnknownOperation
+}
+
+func nodeName(c *endpoint.Connection) string { return printable.Line(c.Node.Name, types.MaxNameBytes) }
+
+// nodeFlag returns the flag that selects a node: that of the kubectl plugin, or that of posnet.
+func nodeFlag(cmd *cobra.Command) string {
+	if cmd.Flag("node") != nil {
+		return "--node"
+	}
+	return "--url"
+}
+
+// roundsCommand returns the command line for the rounds of a height, with the node that the user has selected.
+func roundsCommand(cmd *cobra.Command, height uint64) string {
+	args := []string{"block", fmt.Sprint(height), "--rounds"}
+	if cmd.Flags().Changed("node") {
+		args = append(args, "--node="+cmd.Flag("node").Value.String())
+	}
+
+	return endpoint.Command(cmd, args...)
+}
