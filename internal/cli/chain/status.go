@@ -35,6 +35,8 @@ type report struct {
 	Peers      []message.Peer     `json:"peers"`
 	Staking    *message.Staking   `json:"staking,omitempty"`
 	URL        string             `json:"url"` // of the node that has reported, without credentials
+
+	hasRounds bool // the node waits for a block, and is new enough to show the votes on it
 }
 
 // NewStatus returns the command status.
@@ -48,7 +50,8 @@ func NewStatus() *cobra.Command {
 
 The exit code is 1 if that node is not ready, if it is cut off from the others,
 or if the chain is halted. A chain halts when a third of the stake or more
-cannot vote, or when no online validator can propose a block.`,
+cannot vote, or when no online validator can propose a block. The error then
+names the command that shows whose votes are missing.`,
 		Example: `  posnet status
   posnet status --url 127.0.0.1:9001 -o json`,
 		Args: usage.Args(""),
@@ -69,7 +72,11 @@ cannot vote, or when no online validator can propose a block.`,
 			}
 			node.WarnOfArchives(cmd.Context(), cmd.ErrOrStderr(), r.Status)
 			if problem := statusError(r.Status, now); problem != nil {
-				return errors.Join(err, withAdvice(problem, endpoint.FindControls(cmd, &node, r.Status), r.Status))
+				problem = withAdvice(problem, endpoint.FindControls(cmd, &node, r.Status), r.Status)
+				if r.hasRounds {
+					problem = fmt.Errorf("%w\nto see whose votes are missing, run \"%s\"", problem, endpoint.Command(cmd, "block", "--rounds"))
+				}
+				return errors.Join(err, problem)
 			}
 			return err
 		},
@@ -112,6 +119,11 @@ func fetchReport(ctx context.Context, node endpoint.Endpoint) (*report, error) {
 
 	if err := cmp.Or(errs[:]...); err != nil {
 		return nil, err
+	}
+
+	if r.Status.Halt != nil || isOverdue(r.Status, time.Now()) {
+		_, err := c.Rounds(ctx, 0)
+		r.hasRounds = err == nil
 	}
 
 	r.awaitPeerHeights(ctx, c)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/fault"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
@@ -52,6 +53,7 @@ up to 20 seconds for a new one. Without one, the result is unknown.`,
 			}
 			result := cmp.Or(err, readinessError(networks, c.title))
 			markUnknown(networks, stale.StaleError, c.title)
+			result = c.adviseRounds(cmd, result, networks)
 
 			if format != "" {
 				list := v1alpha1.PosNetworkList{Items: networks}
@@ -68,6 +70,32 @@ up to 20 seconds for a new one. Without one, the result is unknown.`,
 	cmd.Flags().VarP(&format, "output", "o", "print all data: json or yaml")
 	cmd.Flags().BoolVarP(&c.allNamespaces, "all-namespaces", "A", false, "list the networks of all namespaces")
 	return cmd
+}
+
+// adviseRounds adds a line to an error for each halted network with a node that can show the votes.
+func (c *cluster) adviseRounds(cmd *cobra.Command, err error, networks []v1alpha1.PosNetwork) error {
+	if err == nil {
+		return nil
+	}
+
+	for _, n := range networks {
+		if n.Status.Phase != v1alpha1.PhaseHalted || len(rankOnline(n.Status.ValidatorStatuses)) == 0 {
+			continue
+		}
+
+		args := []string{"block", "--rounds"}
+		if !cmd.Flags().Changed("network") {
+			args = append(args, "--network="+n.Name)
+		}
+
+		command := endpoint.Command(cmd, args...)
+		if c.allNamespaces { // the last flag counts, and --all-namespaces overrides that of the user
+			command += " --namespace=" + n.Namespace
+		}
+		err = fmt.Errorf("%w\nto see whose votes are missing, run \"%s\"", err, command)
+	}
+
+	return err
 }
 
 // printNetworks writes a table of the networks, and another one of the validators if there is only
