@@ -22,6 +22,8 @@ type nodes struct {
 	process *process // nil if the tests have attached to the network
 	dataDir string   // known only if canRevert
 
+	attachment *attachment // nil unless a surrounding posnet up knows of this process
+
 	mu          sync.Mutex
 	urls, names []string
 }
@@ -37,7 +39,7 @@ func startNodes(with []Option, log reporter) (*nodes, error) {
 		timeout: o.timeout, commandTimeout: max(o.timeout, defaultTimeout),
 	}
 	if o.attach && os.Getenv("POSNET_URLS") != "" {
-		err = n.attach()
+		err = n.attach(log)
 	} else {
 		err = n.start(o, log)
 	}
@@ -48,7 +50,7 @@ func startNodes(with []Option, log reporter) (*nodes, error) {
 	return n, nil
 }
 
-func (n *nodes) attach() error {
+func (n *nodes) attach(log reporter) error {
 	n.urls = readList("POSNET_URLS")
 	n.names = readList("POSNET_VALIDATORS")
 	if len(n.urls) == 0 {
@@ -65,6 +67,7 @@ func (n *nodes) attach() error {
 
 	n.posnet.host = host
 	n.dataDir = info.Dir
+	n.attachment, _ = host.attach(log, false)
 	_ = n.refresh() // an earlier process may have changed them; a container may not reach posnet up, and needs no commands
 	return nil
 }
@@ -175,8 +178,11 @@ func (n *nodes) logFailure(t testing.TB) {
 	t.Logf("the last lines of the network's logs:\n%s", logs)
 }
 
-// stop logs the warnings of posnet up that no other command has repeated.
+// stop ends the network or detaches from it. It logs the warnings of posnet up that no other command has repeated.
 func (n *nodes) stop(log reporter) error {
+	if n.attachment != nil {
+		return n.attachment.detach(log, false)
+	}
 	if n.process == nil {
 		return nil
 	}

@@ -15,9 +15,9 @@ import (
 // Shared is one network for many tests. Each begins with the prepared chain.
 type Shared struct {
 	nodes    *nodes
-	prepared *Network   // its client stays open, because the application under test may have it
-	found    Checkpoint // the chain before the preparation, if the network is attached and can revert
-	origin   Checkpoint // the prepared chain, if the network can revert
+	prepared *Network    // its client stays open, because the application under test may have it
+	suite    *attachment // nil unless a surrounding posnet up has saved the chain before the preparation
+	origin   Checkpoint  // the prepared chain, if the network can revert
 	close    func() error
 	turns    *turnQueue
 }
@@ -49,10 +49,11 @@ func StartShared(prepare func(*Network) error, with ...Option) (*Shared, error) 
 
 func (s *Shared) setUp(prepare func(*Network) error) error {
 	s.prepared.connect(anyNetwork)
+	if s.nodes.attachment != nil {
+		s.suite, _ = s.nodes.posnet.host.attach(s.prepared.t, true)
+	}
+
 	if prepare != nil {
-		if s.nodes.process == nil && s.prepared.CanRevert() {
-			s.found = s.prepared.Checkpoint()
-		}
 		if err := prepare(s.prepared); err != nil {
 			return err
 		}
@@ -61,27 +62,28 @@ func (s *Shared) setUp(prepare func(*Network) error) error {
 	if s.prepared.CanRevert() {
 		s.origin = s.prepared.Checkpoint()
 	}
-	if prepare == nil {
-		s.found = s.origin
-	}
 	return nil
 }
 
 // detach cleans up an attached network, which outlasts the tests. If no test has used it, the preparation stays: the
 // program may have run only to seed the chain.
 func (s *Shared) detach(wasUsed bool) error {
-	if s.nodes.process != nil || !s.nodes.hasCheckpoint(s.found.Name) {
+	if s.nodes.process != nil || !s.nodes.canRevert() {
 		return nil
 	}
-	if wasUsed {
-		return s.restore(s.found, s.prepared)
-	}
 
-	return s.deleteCheckpoints(s.prepared.t, func(name string) bool { return name == s.found.Name || name == s.origin.Name })
+	err := s.deleteCheckpoints(s.prepared.t, func(name string) bool {
+		_, isOfPreparation := s.prepared.saved.Load(name)
+		return name == s.origin.Name || (wasUsed && isOfPreparation)
+	})
+	if s.suite == nil {
+		return err
+	}
+	return errors.Join(err, s.suite.detach(s.prepared.t, wasUsed))
 }
 
 // Close stops and deletes the network. An attached network keeps running. If a test has used it, it goes back to the state in
-// which StartShared has found it.
+// which StartShared has found it. If other suites still share it, that happens when the last one ends.
 func (s *Shared) Close() error { return s.close() }
 
 // Use returns the network for one test, with a client of its own. At the end of the test, the network goes back to the

@@ -3,10 +3,14 @@
 import { existsSync, readFileSync } from "node:fs";
 import { connect } from "node:net";
 import path from "node:path";
+import { createInterface } from "node:readline";
+import { threadId } from "node:worker_threads";
 
 /** @typedef {{ stdout: string, stderr: string, exitCode: number, isExpired: boolean }} CommandResult */
 
 /** @typedef {{ signal?: AbortSignal, timeout?: number }} Limits Both interrupt a command. The unit is milliseconds. */
+
+/** @typedef {{ warnings?: string[], error?: string }} AttachmentResult */
 
 export class CommandHost {
   /** @type {{ address: string, token: string }} */
@@ -46,15 +50,52 @@ export class CommandHost {
   }
 
   /**
+   * Tells posnet up that this process uses its network, until detach or the end of the process. For a suite, it saves
+   * the network. That has no effect if posnet up is out of reach, or older than 0.7.0.
+   * @param {boolean} isSuite
+   */
+  async attach(isSuite) {
+    const socket = this.#send(`POST /attach?process=${process.pid}-${threadId}&suite=${isSuite}`);
+    const reader = createInterface(socket).on("error", () => {});
+    socket.on("error", () => reader.close());
+
+    const lines = reader[Symbol.asyncIterator]();
+    const readLine = () => lines.next().then(({ value }) => value ?? "", () => "");
+    const isAttached = (await readLine()).startsWith("HTTP/1.0 200");
+    await readLine(); // ends the header
+
+    /** @returns {Promise<AttachmentResult>} A posnet up that has ended has nothing to undo. */
+    const readResult = async () => JSON.parse((isAttached && (await readLine())) || "{}");
+
+    /** @param {boolean} hasTurns Then the network goes back as soon as no other suite uses it. */
+    function detach(hasTurns) {
+      if (isAttached) socket.ref().write(hasTurns ? "revert\n" : "keep\n");
+      return readResult().finally(() => socket.destroy());
+    }
+
+    const { warnings } = await readResult();
+    socket.unref();
+    return { warnings, detach };
+  }
+
+  /**
    * It speaks HTTP 1.0 on a plain socket, because tests often replace fetch, node:http and the timers.
    * @param {string} target the method and the path
+   */
+  #send(target) {
+    const [host, port] = this.#endpoint.address.split(":");
+    const socket = connect(Number(port), host).setEncoding("utf8");
+    socket.write(`${target} HTTP/1.0\r\nAuthorization: Bearer ${this.#endpoint.token}\r\n\r\n`);
+    return socket;
+  }
+
+  /**
+   * @param {string} target
    * @param {Limits} limits
    */
   async #request(target, { signal, timeout = 0 }) {
-    const [host, port] = this.#endpoint.address.split(":");
-    const socket = connect(Number(port), host).setEncoding("utf8");
+    const socket = this.#send(target);
     this.#sockets.add(socket);
-    socket.write(`${target} HTTP/1.0\r\nAuthorization: Bearer ${this.#endpoint.token}\r\n\r\n`);
 
     let isExpired = false;
     signal?.addEventListener("abort", () => socket.end());

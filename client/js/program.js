@@ -22,11 +22,26 @@ const missingFeature = /unknown flag: --(tethered|spec|output)|unknown command "
 const waitingCommands = ["set", "start"];
 
 /** @param {string} message */
-export const warn = (message) => process.emitWarning(message, "PosnetWarning");
+const warn = (message) => process.emitWarning(message, "PosnetWarning");
 
-/** @param {string} stderr of a command that has succeeded */
-function passOnWarnings(stderr) {
-  for (const [, message] of stderr.matchAll(/^Warning: *(.*)/gm)) warn(message);
+/** @type {Set<string>} */
+const reportedOnce = new Set();
+
+/**
+ * Each revert and each attachment would repeat the warning that another process uses the network.
+ * @param {string} message
+ */
+export function warnOnce(message) {
+  if (!reportedOnce.has(message)) warn(message);
+  reportedOnce.add(message);
+}
+
+/**
+ * @param {string} command that has succeeded
+ * @param {string} stderr
+ */
+function passOnWarnings(command, stderr) {
+  for (const [, message] of stderr.matchAll(/^Warning: *(.*)/gm)) (command === "revert" ? warnOnce : warn)(message);
 }
 
 /** @param {NodeJS.ErrnoException} error of posnet init */
@@ -88,7 +103,7 @@ export class Program {
       });
       child.on("close", (code, signal) => {
         if (code === 0) {
-          passOnWarnings(stderr);
+          passOnWarnings(args[0], stderr);
           return resolve(stdout.trim());
         }
 
@@ -129,7 +144,7 @@ export class Program {
       const limits = { signal: isLong ? signal : undefined, timeout };
       const { stdout, stderr, exitCode: code, isExpired } = await this.host.run(args, limits);
       if (code === 0) {
-        passOnWarnings(stderr);
+        passOnWarnings(args[0], stderr);
         return stdout.trim();
       }
 
@@ -239,8 +254,17 @@ function findSurroundingUp() {
 
 /** The network of the posnet command that runs this process. */
 export class AttachedNodes {
-  /** @param {string} file the posnet program */
-  constructor(file) {
+  #isOfSuite;
+  /** @type {ReturnType<CommandHost["attach"]> | undefined} */
+  #attachment;
+
+  /**
+   * @param {string} file the posnet program
+   * @param {boolean} isOfSuite
+   */
+  constructor(file, isOfSuite) {
+    this.#isOfSuite = isOfSuite;
+
     // Without POSNET_URL, mine would select the network of the working directory.
     const { POSNET_URL: preferred = "", POSNET_URLS: list = "" } = process.env;
     const urls = list.split(",");
@@ -252,12 +276,21 @@ export class AttachedNodes {
 
   /** @returns {Promise<Info>} */
   async start() {
+    this.#attachment = this.program.host?.attach(this.#isOfSuite);
+    for (const message of (await this.#attachment)?.warnings ?? []) warn(message);
+
     const [urls, names] = [process.env.POSNET_URLS, process.env.POSNET_VALIDATORS].map((v) => v?.split(",") ?? []);
     const nodes = urls.map((url, i) => ({ url, name: names[i] }));
     return { nodes, devAccounts: Infinity }; // the manifest is unknown
   }
 
-  close() {
-    return this.program.close();
+  /** @param {boolean} hasTurns */
+  async close(hasTurns) {
+    await this.program.close();
+
+    const attachment = await this.#attachment;
+    const { warnings = [], error } = (await attachment?.detach(hasTurns)) ?? {};
+    for (const message of warnings) warnOnce(message);
+    if (error) throw new Error(error);
   }
 }

@@ -241,7 +241,7 @@ class TestNetwork {
     const { flows } = this.#fixture;
     flows.start();
     await this.#lastRestore;
-    await this.#fixture.noteTurn();
+    this.#fixture.hasTurns = true;
 
     const before = (await this.#takeSpare()) ?? (await this.#save([]));
     /** @type {Set<string>} */
@@ -372,8 +372,11 @@ class TestNetwork {
   }
 }
 
-/** @param {api.StartOptions} options */
-function newNodes(options) {
+/**
+ * @param {api.StartOptions} options
+ * @param {boolean} isOfSuite
+ */
+function newNodes(options, isOfSuite) {
   const { sample = "", spec, manifest, files = [], program = defaultProgram(), attach } = options;
   if (typeof program !== "string") throw new TypeError(`program is ${program}: it must be a path in a string`);
   if (typeof files !== "object" || !(Symbol.iterator in files)) {
@@ -389,7 +392,7 @@ function newNodes(options) {
     throw new TypeError("spec cannot be combined with manifest or files: put the settings into the manifest");
   }
 
-  return attach && process.env.POSNET_URLS ? new AttachedNodes(program) : new OwnNodes(program);
+  return attach && process.env.POSNET_URLS ? new AttachedNodes(program, isOfSuite) : new OwnNodes(program);
 }
 
 /** @param {Fixture} fixture */
@@ -411,7 +414,8 @@ export async function startNetwork(test, givenOptions) {
   }
 
   const options = readOptions(givenOptions, ["sample", "spec", "manifest", "files", "program", "attach"]);
-  const fixture = new Fixture(newNodes(options));
+  const isOfSuite = isSuite(test) || isFile(test);
+  const fixture = new Fixture(newNodes(options, isOfSuite));
   /** @type {TestNetwork | undefined} */
   let network;
 
@@ -426,11 +430,9 @@ export async function startNetwork(test, givenOptions) {
     else if (test) addFileHook("after", () => fixture.close()); // node:test does not report the end of a suite
     else keepUnowned(fixture);
 
-    const isOfSuite = isSuite(test) || isFile(test);
     if (isOfSuite || (!test && isInVitestOrJest())) fixture.flows.start(); // a script need not pay for it
 
     network = new TestNetwork(fixture, await fixture.nodes.start(options));
-    if (isOfSuite) await fixture.saveOrigin();
     return network;
   } catch (error) {
     await fixture.close();

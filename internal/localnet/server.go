@@ -88,6 +88,7 @@ type Handlers struct {
 
 	Checkpoints Checkpoints // nil: not supported
 	Command     CommandFunc // nil: not supported
+	Attach      AttachFunc  // nil: not supported
 }
 
 const (
@@ -187,6 +188,9 @@ func (h Handlers) routes() http.Handler {
 	}
 	if h.Command != nil {
 		mux.Handle("POST /run", serveCall(h.serveCommand))
+	}
+	if h.Attach != nil {
+		mux.HandleFunc("POST /attach", h.Attach.serve)
 	}
 	if h.Mine != nil {
 		mux.Handle("POST /mine", serveMining(h.Mine))

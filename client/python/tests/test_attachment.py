@@ -50,6 +50,7 @@ def run_attached(pytester, *args):
     result = pytester.run("posnet", "up", "--sample", "single", *PORTS, "--", *command)
 
     assert result.ret == 0
+    assert "several test processes" not in result.stdout.str() + result.stderr.str()
     assert not list(pytester.path.glob(".posnet/*/checkpoints.d/*"))
     return result, json.loads((pytester.path / "balance.json").read_text())["balance"]
 
@@ -62,27 +63,16 @@ def test_only_a_turn_undoes_the_preparation(pytester, fixture):
         assert run_attached(pytester, f"test_a.py::{name}")[1] == tokens
 
 
-def test_a_second_process_cannot_take_a_turn(pytester):
+def test_a_killed_process_keeps_no_suite_from_going_back(pytester):
     pytester.makeconftest(IMPORTS + ATTACHING)
     pytester.makepyfile(
         test_first=IMPORTS
         + """
-def test_holds_the_network(reverting_network):
-    def run(*args):
-        command = [sys.executable, "-m", "pytest", "-p", "no:randomly", "test_second.py", *args]
-        return subprocess.run(command, capture_output=True, text=True).stdout
-
-    assert "another test process" in run("-k", "test_turn")
-    assert reverting_network.client.balance("label:till") == 500
-    assert "2 passed, 2 errors" in run()
-    assert reverting_network.client.balance("label:till") == 1001
+def test_outlasts_the_other(reverting_network):
+    assert subprocess.run([sys.executable, "-m", "pytest", "-p", "no:randomly", "test_second.py"]).returncode == 9
+    assert reverting_network.client.balance("label:till") == 1000
 """,
-        test_second="""
-def test_turn(reverting_network): pass
-def test_unit(): pass
-def test_no_turn(prepared_network): pass
-def test_later(reverting_network): pass
-""",
+        test_second="import os\ndef test_dies(prepared_network): os._exit(9)",
     )
 
     result, tokens = run_attached(pytester, "test_first.py")

@@ -24,6 +24,8 @@ type checkpointDriver struct {
 	faults *faultDriver
 	source Source
 	store  checkpoint.Store
+
+	helpers helperList
 }
 
 func (d *checkpointDriver) List(ctx context.Context) (all localnet.CheckpointList, err error) {
@@ -111,12 +113,30 @@ func (d *checkpointDriver) Revert(ctx context.Context, name string) (restored lo
 	t.release(theFaults | theConfirmation) // the user may have to stop a node that does not become ready
 
 	d.Journal.Report(d.Name, fmt.Sprintf("reverted to checkpoint %s at height %d", name, restored.Height))
-	restored.Warnings = d.describeUndoneEdits(abandoned)
+	if _, isOfTest := localnet.Host(ctx); isOfTest { // a test reverts in order to undo its settings
+		restored.Warnings = d.noteOverlap()
+	} else {
+		restored.Warnings = d.describeUndoneEdits(abandoned)
+	}
 
 	if err := d.awaitNodes(); err != nil {
 		return restored, fmt.Errorf("the network is back at checkpoint %s, but %w", name, err)
 	}
 	return restored, nil
+}
+
+// noteOverlap warns if test processes undo each other's work. posnet up also shows that, because a runner may hide the
+// output of the test that has reverted.
+func (d *checkpointDriver) noteOverlap() []string {
+	hasOverlap, isFirst := d.helpers.noteRevert()
+	if isFirst {
+		d.Journal.Notice(d.Name, overlapWarning)
+	}
+
+	if !hasOverlap {
+		return nil
+	}
+	return []string{overlapWarning}
 }
 
 // describeUndoneEdits warns if the network no longer matches a manifest that the user may have edited.

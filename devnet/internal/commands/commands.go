@@ -125,6 +125,8 @@ func (c *Commands) Close() {
 // Handlers returns the commands for localnet.Serve.
 func (c *Commands) Handlers() localnet.Handlers {
 	store := checkpoint.NewStore(c.env.Dir, c.env.Journal.CommandLines)
+	checkpoints := &checkpointDriver{environment: c.env, faults: c.faults, source: c.editor.source, store: store}
+	attachments := &attachmentDriver{checkpoints: checkpoints}
 
 	return localnet.Handlers{
 		Lines:       c.env.Journal.CommandLines,
@@ -135,7 +137,8 @@ func (c *Commands) Handlers() localnet.Handlers {
 		Reset:       c.editor.reset,
 		Set:         c.editor.set,
 		Mine:        c.miner.mine,
-		Checkpoints: &checkpointDriver{environment: c.env, faults: c.faults, source: c.editor.source, store: store},
+		Checkpoints: checkpoints,
+		Attach:      attachments.attach,
 	}
 }
 

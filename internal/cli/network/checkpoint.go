@@ -155,6 +155,11 @@ a block are discarded. Your manifest, the logs and all checkpoints stay.`,
 	format.AddFlag(cmd)
 
 	cmd.RunE = f.withTarget(func(target checkpointTarget, name string) error {
+		host, isHosted := localnet.Host(cmd.Context())
+		if isHosted { // the context tells the network that a test reverts
+			target.Checkpoints = host.Checkpoints
+		}
+
 		restored, err := target.Revert(cmd.Context(), name)
 		if err != nil {
 			return err
@@ -166,7 +171,7 @@ a block are discarded. Your manifest, the logs and all checkpoints stay.`,
 			text += fmt.Sprintf(": the next %s continues that chain, with the spec of its own manifest", upCommand(f.dir, target.network))
 		} else if len(restored.Stopped) > 0 {
 			text += ", with " + strings.Join(restored.Stopped, ", ") + " stopped"
-			if target.running.Refresh(cmd.Context()) == nil {
+			if !isHosted && target.running.Refresh(cmd.Context()) == nil { // a test was warned when it stopped them
 				warnOfHalt(cmd, target.running.Info)
 			}
 		}

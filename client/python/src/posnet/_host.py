@@ -6,7 +6,7 @@ import json
 import os
 import socket
 from collections.abc import Sequence
-from contextlib import suppress
+from contextlib import ExitStack, suppress
 from pathlib import Path
 from subprocess import CompletedProcess
 from typing import Any
@@ -15,17 +15,53 @@ from urllib.parse import urlencode
 from ._errors import PosnetError
 from ._origin import Origin
 from ._results import JSON
+from ._warnings import warn
 
 # Seconds that a command gets to end after it was interrupted.
 INTERRUPT_TIMEOUT = 10
+
+
+class Presence:
+    """Tells the surrounding posnet up that this process uses its network, for as long as a connection is open."""
+
+    def __init__(self, connection: socket.socket | None) -> None:
+        self._connection = connection
+        self._owner = os.getpid()
+
+    def end(self, *, has_turns: bool = False) -> None:
+        """If a test has taken a turn, the network goes back as soon as no other suite uses it."""
+        connection, self._connection = self._connection, None
+        if not connection:
+            return
+
+        with connection, suppress(OSError, ValueError):  # a posnet up that has ended has nothing to undo
+            if os.getpid() == self._owner:  # not in a forked child
+                connection.sendall(b"revert\n" if has_turns else b"keep\n")
+                _report(_receive_lines(connection, 1)[0])
+
+
+def _receive_lines(connection: socket.socket, count: int) -> list[bytes]:
+    """Returns early at the end of the connection."""
+    text = b""
+    while text.count(b"\n") < count and (chunk := connection.recv(1 << 16)):
+        text += chunk
+
+    return text.split(b"\n")
+
+
+def _report(line: bytes) -> None:
+    result = json.loads(line)
+    for warning in result.get("warnings", []):
+        warn(warning)
+    if "error" in result:
+        raise PosnetError("CommandFailed", result["error"])
 
 
 class CommandHost:
     def __init__(self, directory: Path, commands: Sequence[str]) -> None:
         self.commands = commands
         self._directory = directory
-        self.control_file = directory / "control.json"
-        self._endpoint = json.loads(self.control_file.read_text("utf-8"))
+        self._endpoint = json.loads((directory / "control.json").read_text("utf-8"))
 
     def checkpoints(self) -> set[str]:
         """Reads their directory, because a command would wait behind those that a revert must end."""
@@ -40,6 +76,20 @@ class CommandHost:
             raise PosnetError("CommandFailed", f"the network does not list its nodes: {error}") from None
 
         return description
+
+    def attach(self, *, is_suite: bool) -> Presence:
+        """For a suite, posnet up saves the network. It has no effect if that is out of reach, or older than 0.7.0."""
+        query = urlencode({"process": os.getpid(), "suite": json.dumps(is_suite)})
+
+        with ExitStack() as cleanup, suppress(OSError, ValueError):
+            connection = cleanup.enter_context(self._send(f"POST /attach?{query}"))
+            status, _, result, *_ = _receive_lines(connection, 3)
+            if status.startswith(b"HTTP/1.0 200"):
+                _report(result)
+                cleanup.pop_all()
+                return Presence(connection)
+
+        return Presence(None)
 
     def run(self, args: Sequence[str], origin: Origin | None, timeout: float | None) -> CompletedProcess[str]:
         """Interrupts the command at the end of the origin, and after `timeout` seconds."""

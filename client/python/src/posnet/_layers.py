@@ -200,7 +200,7 @@ class Layers:
         checkpoint = self._stack[-1].checkpoint
         if self._exists(checkpoint):
             self._is_at_top = False  # a timeout can end the revert
-            self.network._revert(checkpoint.name, warns=False)
+            self.network.revert(checkpoint)
             self._state = self._read_state()
             self._saved_actions = self._state.actions
             self._is_at_top = True

@@ -72,7 +72,7 @@ def _save_for_one_test(network: Network) -> Callable[[], None]:
     before = network.checkpoint()
 
     def revert() -> None:
-        network._revert(before.name, warns=False)
+        network.revert(before)
         network.delete_checkpoint(before)
 
     return revert
@@ -101,24 +101,9 @@ def pytest_fixture_setup(fixturedef: Any, request: Any) -> Generator[None, Any, 
         if isinstance(argument, Network) and not argument.is_closed:
             _attachment.save(argument)
 
-    def attach(network: Network) -> None:
-        if _is_reverting(request):
-            _lock_before_preparation(network, fixturedef, request)
-        _attachment.save(network)
-
-    _on_attach.append(attach)
+    _on_attach.append(_attachment.save)
     yield
-    _on_attach.remove(attach)
-
-
-def _lock_before_preparation(network: Network, fixture: Any, request: Any) -> None:
-    """A second process must fail before it prepares the chain, or the tests of the first would see that."""
-    try:
-        _attachment.lock(network)
-    except PosnetError:
-        # pytest would repeat the error for all later tests, including those that take no turn.
-        request._pyfuncitem.addfinalizer(lambda: fixture.finish(request))
-        raise
+    _on_attach.remove(_attachment.save)
 
 
 def pytest_collection_finish(session: pytest.Session) -> None:
@@ -149,7 +134,6 @@ class _Isolation:
 
         for layers in list(self.layers.values()):
             if self._item and layers.fixture in self._plan.needs:
-                _attachment.lock(layers.network)
                 layers.restore(self._plan)
                 self._begin_turn(layers)
 

@@ -19,7 +19,7 @@ from typing import Any
 from ._bundled import PERMISSION_HINT, WHEEL_HINT, find_bundled_program
 from ._clock import monotonic
 from ._errors import PosnetError
-from ._host import INTERRUPT_TIMEOUT, CommandHost, find_surrounding_up
+from ._host import INTERRUPT_TIMEOUT, CommandHost, Presence, find_surrounding_up
 from ._origin import Origin
 from ._results import JSON
 from ._warnings import warn_of_output
@@ -68,10 +68,8 @@ class Program:
     def checkpoints(self) -> set[str]:
         return self._host.checkpoints() if self._host else set()
 
-    def control_file(self) -> Path:
-        """Returns a file that exists for as long as the network runs. It requires hosted commands."""
-        assert self._host
-        return self._host.control_file
+    def attach(self, *, is_suite: bool) -> Presence:
+        return self._host.attach(is_suite=is_suite) if self._host else Presence(None)
 
     def describe(self) -> JSON:
         """Returns the current description of the network. It is empty with a program that hosts no commands."""

@@ -14,10 +14,10 @@ def warn_of_output(messages: str) -> None:
     """Warns of each line of standard error that is a warning."""
     for line in messages.splitlines():
         if line.startswith(_PREFIX):
-            _warn(line.removeprefix(_PREFIX).strip())
+            warn(line.removeprefix(_PREFIX).strip())
 
 
-def _warn(text: str) -> None:
+def warn(text: str) -> None:
     """Never raises, not even under -W error: the command has succeeded, and a test may halt the chain on purpose."""
     frame: FrameType = sys._getframe()
     level = 1

@@ -109,6 +109,7 @@ class Network:
             if self.is_attached:
                 self._program = Program(program)
                 self._read_environment()
+                cleanup.callback(self._program.attach(is_suite=False).end)
             else:
                 directory = cleanup.enter_context(_temporary_directory())
                 self._program = Program(program, directory)
@@ -260,8 +261,8 @@ class Network:
 
         return saved
 
-    def _save(self, *name: str, warns: bool = False) -> tuple[Checkpoint, list[str]]:
-        result = json.loads(self._control("checkpoint", "save", "-o", "json", "--", *name, warns=warns))
+    def _save(self, *name: str) -> tuple[Checkpoint, list[str]]:
+        result = json.loads(self._control("checkpoint", "save", "-o", "json", "--", *name, warns=False))
         saved = Checkpoint(result["name"], result["height"])
         self._checkpoints[saved.name] = saved
 
@@ -278,14 +279,11 @@ class Network:
 
         The client continues, but its running loops and payments end as after a reset.
         """
-        self._revert(_checkpoint_name(checkpoint), warns=True)
-
-    def _revert(self, name: str, *, warns: bool) -> None:
-        """The plugin drops the warnings. They report an undone set or a halt, which the tests have asked for."""
+        name = _checkpoint_name(checkpoint)
         if name in self._program.checkpoints():  # otherwise the command fails, and the calls continue
             self._end_calls("Reverted", "the network was reverted to a checkpoint")
 
-        self._control("revert", "--", name, warns=warns)
+        self._control("revert", "--", name)
         self._update_nodes()
 
     def _end_calls(self, reason: str, message: str) -> None:
