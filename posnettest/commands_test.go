@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/testkits/programtest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/posnettest"
 )
 
@@ -30,10 +31,17 @@ func TestSetHidesNothing(t *testing.T) {
 	if r := set("ledger: {blockReward: 77}"); !r.failed || strings.Contains(r.output.String(), "--reset") {
 		t.Errorf("a fixed setting gives %q", &r.output)
 	}
+}
 
+func TestSetDoesNotWaitForeverForAStoppedValidator(t *testing.T) {
+	suitetest.FullOnly(t, "waits half a minute for the validator")
+	t.Parallel()
+
+	network := posnettest.Start(t, posnettest.Sample("single"))
 	network.Stop("alice")
-	network.LimitCommands(3 * time.Second)
-	if r := set("builder: {when: manual}"); !r.failed || !strings.Contains(r.output.String(), "start alice") {
+
+	r := record(t, func(t testing.TB) { network.ReportingTo(t).Set("builder: {when: manual}") })
+	if !r.failed || !strings.Contains(r.output.String(), "start alice") {
 		t.Errorf("a change that waits for a stopped validator gives %q", &r.output)
 	}
 }

@@ -1,9 +1,6 @@
 package posnettest
 
-import (
-	"testing"
-	"time"
-)
+import "testing"
 
 // ReportingTo returns the same network, whose methods fail another test.
 func (n *Network) ReportingTo(t testing.TB) *Network {
@@ -19,6 +16,3 @@ func (n *Network) RunningCalls() int {
 
 	return len(n.calls.running)
 }
-
-// LimitCommands replaces the minute that methods such as Set get at least.
-func (n *Network) LimitCommands(limit time.Duration) { n.nodes.commandTimeout = limit }

@@ -36,7 +36,7 @@ func startNodes(with []Option, log reporter) (*nodes, error) {
 
 	n := &nodes{
 		posnet:  commandLine{program: o.program, reported: new(sync.Map)},
-		timeout: o.timeout, commandTimeout: max(o.timeout, defaultTimeout),
+		timeout: o.timeout, commandTimeout: max(o.timeout, minCommandTimeout),
 	}
 	if o.attach && os.Getenv("POSNET_URLS") != "" {
 		err = n.attach(log)

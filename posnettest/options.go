@@ -47,8 +47,10 @@ func Attach() Option { return func(o *options) { o.attach = true } }
 
 const defaultTimeout = time.Minute
 
-// Timeout limits WaitHeight and WaitEvent. The default is one minute. It also limits the methods that change the network,
-// such as Set and Start, but these get at least a minute. Mine has no limit.
+// minCommandTimeout ends a command only if posnet up hangs. The program limits its own waits to less.
+const minCommandTimeout = 10 * time.Minute
+
+// Timeout limits WaitHeight and WaitEvent. The default is one minute.
 func Timeout(limit time.Duration) Option { return func(o *options) { o.timeout = limit } }
 
 func newOptions(with []Option) (options, error) {

@@ -261,7 +261,7 @@ func (n *Network) Fault(arguments string) string {
 }
 
 // Set merges settings into the spec, such as "builder: {when: manual}", and waits until they are in effect.
-// Revert and Reset undo them. If the change waits for a stopped validator, Set fails after a minute: see [Timeout].
+// Revert and Reset undo them. If the change waits for a stopped validator, Set fails after 30 seconds.
 func (n *Network) Set(yaml string) {
 	n.t.Helper()
 	n.change("set", "--", yaml)

@@ -6,9 +6,7 @@ import path from "node:path";
 import { createInterface } from "node:readline";
 import { threadId } from "node:worker_threads";
 
-/** @typedef {{ stdout: string, stderr: string, exitCode: number, isExpired: boolean }} CommandResult */
-
-/** @typedef {{ signal?: AbortSignal, timeout?: number }} Limits Both interrupt a command. The unit is milliseconds. */
+/** @typedef {{ stdout: string, stderr: string, exitCode: number }} CommandResult */
 
 /** @typedef {{ warnings?: string[], error?: string }} AttachmentResult */
 
@@ -32,21 +30,19 @@ export class CommandHost {
   /**
    * The result waits for the end of the command, even after an interruption.
    * @param {string[]} args
-   * @param {Limits} limits
+   * @param {AbortSignal} [signal] interrupts the command
    * @returns {Promise<CommandResult>}
    */
-  run(args, limits) {
+  run(args, signal) {
     const query = new URLSearchParams(args.map((arg) => ["arg", arg]));
 
-    return this.#request(`POST /run?${query}`, limits).then(
-      ({ body, isExpired }) => ({ ...body, isExpired }),
-      (error) => ({ stdout: "", stderr: error.message, exitCode: 1, isExpired: false }),
-    );
+    return this.#request(`POST /run?${query}`, signal)
+      .catch((error) => ({ stdout: "", stderr: error.message, exitCode: 1 }));
   }
 
   /** @returns {Promise<Partial<Info>>} */
-  async info() {
-    return (await this.#request("GET /info", {})).body;
+  info() {
+    return this.#request("GET /info");
   }
 
   /**
@@ -91,18 +87,13 @@ export class CommandHost {
 
   /**
    * @param {string} target
-   * @param {Limits} limits
+   * @param {AbortSignal} [signal] interrupts the command
    */
-  async #request(target, { signal, timeout = 0 }) {
+  async #request(target, signal) {
     const socket = this.#send(target);
     this.#sockets.add(socket);
 
-    let isExpired = false;
     signal?.addEventListener("abort", () => socket.end());
-    socket.setTimeout(timeout).on("timeout", () => {
-      isExpired = true;
-      socket.end();
-    });
 
     let response = "";
     let failure = "the connection has ended";
@@ -113,7 +104,7 @@ export class CommandHost {
     this.#sockets.delete(socket);
 
     try {
-      return { body: JSON.parse(response.slice(response.indexOf("\r\n\r\n"))), isExpired };
+      return JSON.parse(response.slice(response.indexOf("\r\n\r\n")));
     } catch {
       throw new Error(`the network does not respond: ${failure}`);
     }

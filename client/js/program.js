@@ -9,7 +9,6 @@ import { createInterface } from "node:readline";
 import { checkString, specText } from "./arguments.js";
 import { CommandHost } from "./host.js";
 import { isFile, platformPackage } from "./lookup.js";
-import { defaultTimeout } from "./waits.js";
 
 const installHint =
   `install the file ${platformPackage}-VERSION.tgz of a release, put a current posnet into the PATH, or set program`;
@@ -17,9 +16,6 @@ const installHint =
 const permissionHint = "make that file executable with chmod +x";
 
 const missingFeature = /unknown flag: --(tethered|spec|output)|unknown command "(init|mine|set|checkpoint|revert)"/;
-
-/** These commands wait for blocks or validators, which may never come. mine fails by itself on a halted chain. */
-const waitingCommands = ["set", "start"];
 
 /** @param {string} message */
 const warn = (message) => process.emitWarning(message, "PosnetWarning");
@@ -82,12 +78,12 @@ export class Program {
   /**
    * Returns the process, and a promise for its output.
    * @param {string[]} args
-   * @param {{ stdio?: StdioOptions, timeout?: number }} [settings]
+   * @param {{ stdio?: StdioOptions }} [settings]
    */
   spawn(args, settings) {
     if (this.#isClosed) throw new Error("the network is closed");
 
-    const options = { ...this.#options, ...settings, killSignal: /** @type {const} */ ("SIGINT") };
+    const options = { ...this.#options, ...settings };
     const child = /** @type {ChildProcessWithoutNullStreams} */ (spawn(this.#file, args, options));
     let [stdout, stderr] = ["", ""];
     child.stdout.setEncoding("utf8").on("data", (text) => (stdout += text));
@@ -137,22 +133,18 @@ export class Program {
   async runUntil(signal, args) {
     if (this.#isClosed) throw new Error("the network is closed");
 
-    const timeout = waitingCommands.includes(args[0]) ? defaultTimeout : undefined;
-
     if (this.host?.commands.includes(args[0])) {
       const isLong = args[0] === "mine" || args[0] === "set";
-      const limits = { signal: isLong ? signal : undefined, timeout };
-      const { stdout, stderr, exitCode: code, isExpired } = await this.host.run(args, limits);
+      const { stdout, stderr, exitCode: code } = await this.host.run(args, isLong ? signal : undefined);
       if (code === 0) {
         passOnWarnings(args[0], stderr);
         return stdout.trim();
       }
 
-      const messages = (isExpired ? `timeout after ${timeout} ms: ` : "") + stderr.trim();
-      throw Object.assign(this.#explain(args[0], messages), { code, signal: null, stdout, stderr });
+      throw Object.assign(this.#explain(args[0], stderr.trim()), { code, signal: null, stdout, stderr });
     }
 
-    const { child, output } = this.spawn(args, { timeout });
+    const { child, output } = this.spawn(args);
     if (args[0] === "mine") signal?.addEventListener("abort", () => child.kill("SIGKILL"));
     this.#running.set(child, output);
     return output.finally(() => this.#running.delete(child));

@@ -77,7 +77,7 @@ export interface TestNetwork {
   waitEvent(query?: AwaitedEvent | null, options?: WaitLimit | null): Promise<ChainEvent>;
   /** Runs `posnet fault`, as with "partition alice,bob --for 30s" or "clear". The result says what to expect. */
   fault(args: string): Promise<string>;
-  /** Merges settings into the spec, such as `{ builder: { when: "manual" } }`, and waits up to a minute. */
+  /** Merges settings into the spec, such as `{ builder: { when: "manual" } }`, and waits for their effect. */
   set(spec: object | string): Promise<void>;
   /** Kills a validator. It is offline until `start`. */
   stop(validator: string): Promise<void>;

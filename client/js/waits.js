@@ -3,7 +3,7 @@
 import { ConnectionError, Network } from "posnet-client";
 
 /** Milliseconds for a wait, and for a command that waits for the chain. */
-export const defaultTimeout = 60_000;
+const defaultTimeout = 60_000;
 
 /** Milliseconds after a timeout in which a node can report its height for the error. */
 const statusTimeout = 10_000;

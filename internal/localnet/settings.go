@@ -15,6 +15,8 @@ type Settings struct {
 	Remove []string          `json:"remove,omitempty"` // names in spec.validators, which are removed after the edits
 	Reset  bool              `json:"reset"`            // start a new chain with them
 	NoWait bool              `json:"noWait,omitempty"` // return when the network has accepted them
+
+	IsOfTest bool `json:"ofTest,omitempty"` // a helper for tests has sent them, which has no flags and no user who reads the progress
 }
 
 // ResetAdvice ends the error for settings that need a new chain.
@@ -42,6 +44,7 @@ func (f SetFunc) serve(r *http.Request, report func(SetProgress)) error {
 
 // Set is a SetFunc.
 func (n *Network) Set(ctx context.Context, s Settings, report func(SetProgress)) error {
+	_, s.IsOfTest = Host(ctx)
 	text, err := json.Marshal(s)
 	if err != nil {
 		return err

@@ -97,10 +97,10 @@ func TestBetweenTurns(t *testing.T) {
 }
 
 func TestCommandsHideNothing(t *testing.T) {
-	suitetest.FullOnly(t, "waits a minute for the timeout of set")
+	suitetest.FullOnly(t, "waits half a minute for the timeout of set")
 	t.Parallel()
 
-	nodeTest.expectPassed(t, mustRun(t, newRunnerDirectory(t), nil, nodeTest.command("commands.test.js")...), 4)
+	nodeTest.expectPassed(t, mustRun(t, newRunnerDirectory(t), nil, nodeTest.command("commands.test.js")...), 6)
 }
 
 func TestLeftoversOfATestStayOffTheChain(t *testing.T) {

@@ -57,7 +57,7 @@ def test_a_wait_ends_with_the_message_of_the_command(start_network, program):
         network.set("builder: {when: manual}")
 
 
-@pytest.mark.filterwarnings("ignore:the spec is that of the checkpoint", "ignore:.*bob is a new validator")
+@pytest.mark.filterwarnings("ignore:.*bob is a new validator")
 def test_the_nodes_follow_the_spec(start_network):
     network = start_network(sample="single")
     saved = network.checkpoint()

@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/devnet/internal/plan"
 	"github.com/posnet/posnet/devnet/internal/readiness"
 	"github.com/posnet/posnet/devnet/internal/supervisor"
+	"github.com/posnet/posnet/devnet/watch"
 	"github.com/posnet/posnet/internal/basics/pause"
 	"github.com/posnet/posnet/internal/localnet"
 )
@@ -22,8 +23,9 @@ const progressInterval = 100 * time.Millisecond
 // settingsChange is one call of posnet set. It changes no file.
 type settingsChange struct {
 	*editor
-	notices *journal.NoticeReader
-	report  func(localnet.SetProgress)
+	notices  *journal.NoticeReader
+	report   func(localnet.SetProgress)
+	isOfTest bool
 }
 
 // set is a localnet.SetFunc.
@@ -31,7 +33,7 @@ func (e *editor) set(ctx context.Context, s localnet.Settings, report func(local
 	ctx, cancel := e.untilShutdown(ctx)
 	defer cancel()
 
-	change := settingsChange{editor: e, notices: e.Journal.FollowNotices(), report: report}
+	change := settingsChange{editor: e, notices: e.Journal.FollowNotices(), report: report, isOfTest: s.IsOfTest}
 	applied, err := change.apply(ctx, s)
 	if err != nil {
 		return err
@@ -80,7 +82,11 @@ func (s settingsChange) apply(ctx context.Context, settings localnet.Settings) (
 	}
 
 	for _, name := range plan.AddedValidators(&current.Manifest.Spec, &next.Spec) { // the name may be a typo
-		s.Journal.Notice(s.Name, fmt.Sprintf(`%s is a new validator: to undo that, run "%s"`, name, s.Journal.Command("set", "--remove", name)))
+		advice := fmt.Sprintf(`to undo that, run "%s"`, s.Journal.Command("set", "--remove", name))
+		if s.isOfTest {
+			advice = "to change one of the others, correct the name"
+		}
+		s.Journal.Notice(s.Name, fmt.Sprintf("%s is a new validator: %s", name, advice))
 	}
 	return s.network.State().Manifest, nil
 }
@@ -119,15 +125,42 @@ func (s settingsChange) checkBans(current, next *v1alpha1.PosNetwork) error {
 	return plan.CheckBans(&current.Spec, &next.Spec, staking.Validators, s.Journal.CommandLines)
 }
 
+// startTimeout is the time in which another thread of a test can start a validator that a change needs. Nothing else ends that
+// wait, whereas a change that is only slow gets the whole supervisor.ReadyTimeout.
+const startTimeout = 30 * time.Second
+
+// describeWait returns the progress, and whether it depends on a validator that the user has stopped.
+func (s settingsChange) describeWait(ctx context.Context, now supervisor.State) (progress string, needsStart bool) {
+	runs := func(node watch.Node) bool { return !node.Stopped }
+	if len(now.Nodes) == 0 || slices.ContainsFunc(now.Nodes, runs) {
+		return now.Progress, plan.WaitsForStart(now.Progress)
+	}
+
+	// Without a running node, the progress names no validator.
+	_ = s.turns.during(ctx, toUpdateFaults, func() error { // it fails only at the end of ctx, which the caller notices
+		needsStart = len(s.faults.state.Held) == 0 // otherwise the end of a fault starts one
+		return nil
+	})
+	return fmt.Sprintf("%s: no node is running, so start %s", now.Progress, now.Nodes[0].Name), needsStart
+}
+
 // await waits until the network is as in its manifest, and the nodes that were restarted for that are ready. It also
 // waits for blocks and for stopped validators, because another command may be about to supply them.
 func (s settingsChange) await(ctx context.Context) error {
 	deadline := time.Now().Add(supervisor.ReadyTimeout)
+	couldContinueAt := time.Now()
 
 	for now := s.network.State(); now.Progress != ""; now = s.network.State() {
 		s.show(now.Progress)
 
+		progress, needsStart := s.describeWait(ctx, now)
+		if !needsStart {
+			couldContinueAt = time.Now()
+		}
+
 		switch {
+		case s.isOfTest && time.Since(couldContinueAt) > startTimeout:
+			return fmt.Errorf("the change has waited %v for a stopped validator, and stays pending: %s", startTimeout, progress)
 		case now.IsBlocked:
 			return fmt.Errorf("the change is blocked, and stays pending: %s", now.Progress)
 		case time.Now().After(deadline):

@@ -37,6 +37,11 @@ func Process(v converge.Validator, isRunning, isOutdated bool) converge.Validato
 	return v
 }
 
+// WaitsForStart reports whether a result of Progress asks the user to start a validator.
+func WaitsForStart(progress string) bool {
+	return strings.Contains(progress, converge.StoppedValidatorsAdvice)
+}
+
 // Progress describes the actions of the control loop for the condition Progressing; empty: nothing is left to do.
 func Progress(a converge.Actions) string {
 	var clauses []string

@@ -3,6 +3,7 @@ package network
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -143,11 +144,15 @@ func (f *setFlags) apply(cmd *cobra.Command, n *localnet.Network, settings local
 	}
 
 	if _, isHosted := localnet.Host(cmd.Context()); isHosted && err != nil { // the helpers for tests pass no flags
-		return errors.New(strings.Replace(err.Error(), localnet.ResetAdvice, "start a network that has these settings in its spec", 1))
+		text := strings.Replace(err.Error(), localnet.ResetAdvice, "start a network that has these settings in its spec", 1)
+		return errors.New(removalAdvice.ReplaceAllString(text, ""))
 	}
 
 	return err
 }
+
+// removalAdvice is the first half of the advice for a banned validator. The second half works without it.
+var removalAdvice = regexp.MustCompile(`run "posnet set --remove .*", and `)
 
 // adviseStart completes the state of a change if all nodes are stopped. The state then names no validator.
 func adviseStart(n *localnet.Network) string {

@@ -111,6 +111,9 @@ func adviseOnFaults(p Policy) string {
 	return fmt.Sprintf(`wait for its end, or run "%s fault clear%s"`, p.Command, p.Flags)
 }
 
+// StoppedValidatorsAdvice is in the progress of a change that cannot continue until the user starts a validator.
+const StoppedValidatorsAdvice = "this waits for stopped validators"
+
 // adviseOnNodes says how to get the nodes that a change needs. A fault comes first, because a node that it has stopped
 // cannot be started.
 func adviseOnNodes(s *State, p Policy) string {
@@ -131,7 +134,7 @@ func adviseOnNodes(s *State, p Policy) string {
 		}
 	}
 	if len(starts) > 0 {
-		return "this waits for stopped validators: run " + strings.Join(starts, " and ")
+		return StoppedValidatorsAdvice + ": run " + strings.Join(starts, " and ")
 	}
 
 	return fmt.Sprintf(`to see why nodes are missing, run "%s status%s"`, p.Command, p.Flags)

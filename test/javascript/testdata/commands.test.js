@@ -20,7 +20,19 @@ describe("commands", { concurrency: true }, () => {
   test("a wait that cannot end fails with the message of the command", async (t) => {
     const network = await startNetwork(t, { sample: "single" });
     await network.stop("alice");
-    await assert.rejects(network.set({ builder: { when: "manual" } }), /timeout after.*alice/s);
+    await assert.rejects(network.set({ builder: { when: "manual" } }), /start alice/);
+  });
+
+  test("so does one that leaves a node running", async (t) => {
+    const network = await startNetwork(t);
+    for (const name of ["carol", "dave"]) await network.stop(name);
+    await assert.rejects(network.set({ validators: [{ name: "alice", stake: 77 }] }), /has waited 30s.*start carol/s);
+  });
+
+  test("set waits for a validator that the test starts meanwhile", async (t) => {
+    const network = await startNetwork(t, { sample: "single" });
+    await network.stop("alice");
+    await Promise.all([network.set({ builder: { when: "manual" } }), network.start("alice")]);
   });
 
   test("an attached helper leaves a network with another id alone", async (t) => {
@@ -38,6 +50,8 @@ describe("commands", { concurrency: true }, () => {
     const network = await startNetwork(t, { sample: "single" });
     const { client } = network;
     const saved = await network.checkpoint();
+    const warnings = [];
+    process.on("warning", ({ message }) => warnings.push(message));
 
     await network.set({ validators: [{ name: "bob", stake: 10 }] });
     assert.deepEqual([network.validators, network.urls.length], [["alice", "bob"], 2]);
@@ -48,5 +62,6 @@ describe("commands", { concurrency: true }, () => {
     await network.revert(saved);
     assert.deepEqual([network.validators, network.urls.length], [["alice"], 1]);
     assert.equal((await client.mint("label:till", 1)).state, "committed");
+    assert.doesNotMatch(warnings.join(), /--remove|that of the checkpoint/);
   });
 });

@@ -45,8 +45,8 @@ _open_networks: list[Network] = []
 # While prepared_network is set up, the pytest plugin learns of each attached network before it is changed.
 _on_attach: list[Callable[[Network], None]] = []
 
-# Seconds. A short timeout for the start must not fail a set that restarts several validators.
-_MIN_COMMAND_TIMEOUT = 30
+# Seconds. It ends a command only if posnet up hangs, because the program limits its own waits to less.
+_MIN_COMMAND_TIMEOUT = 600
 
 
 @dataclass(frozen=True)
@@ -63,7 +63,7 @@ class Network:
     `sample` names a network of "posnet init", by default dev, and `spec` has settings on top of it. `manifest` (a text)
     and `files` replace both.
     With `attach`, it uses the network in POSNET_URLS instead, if that is set.
-    `timeout` limits the start in seconds. It also limits each call of set, fault, stop and start, to at least 30.
+    `timeout` limits the start in seconds.
     The default `program` is the posnet in the PATH, or else that of this package's platform wheel.
     """
 
