@@ -4,7 +4,7 @@ import { readNetworkId } from "./activity.js";
 import { Flows } from "./flows.js";
 import { newResetError } from "./payments.js";
 import { AttachedNodes } from "./program.js";
-import { Turns } from "./runner.js";
+import { Turns, whenForgotten } from "./runner.js";
 import { Wait } from "./waits.js";
 
 /** Limits what a failed test prints of the logs. */
@@ -12,6 +12,18 @@ export const logsCommand = ["logs", "--tail", "200"];
 
 /** @type {Set<Fixture>} The open fixtures without a test. */
 export const unowned = new Set();
+
+/** @param {Fixture} fixture */
+export function keepUnowned(fixture) {
+  unowned.add(fixture);
+
+  whenForgotten(() => {
+    if (!unowned.has(fixture)) return;
+
+    console.warn("posnet: closing a network that has outlived all tests: pass the hook's context to startNetwork");
+    fixture.close().catch(console.error);
+  });
+}
 
 /** What must be closed at the end of a test. It exists before the network is ready, because the test can end first. */
 export class Fixture {

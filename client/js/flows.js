@@ -1,4 +1,4 @@
-// Tells the code of a failed test from that of later tests.
+// Tells the code of a test that has timed out from that of later tests.
 //
 // A runner cannot stop the function of a test that has timed out, and that function calls the same client as the next
 // test. AsyncLocalStorage cannot tell them apart, because a store that a hook enters does not reach the test.
@@ -78,6 +78,19 @@ export class Flows {
     return this.#running;
   }
 
+  /** Mocha begins each test in a callback, which has no epoch, although it belongs to the newest. */
+  get currentOrNewest() {
+    return this.#running === noEpoch ? this.#newest : this.#running;
+  }
+
+  /**
+   * Reports whether the running code began before an epoch.
+   * @param {number} epoch
+   */
+  precedes(epoch) {
+    return this.currentOrNewest < epoch;
+  }
+
   /**
    * Moves the running code, and all that awaits it, to an epoch. Call it only after an await.
    * @param {number} epoch
@@ -93,7 +106,7 @@ export class Flows {
   }
 
   /**
-   * Marks the epochs of a failed test, up to the newest one. It returns a function that removes the mark.
+   * Marks the epochs of a test that has timed out, up to the newest one. It returns a function that removes the mark.
    * @param {number} [first]
    */
   abandon(first = this.#newest) {

@@ -1,16 +1,19 @@
 // Keeps the calls of a test that has ended off a shared network.
 //
 // A revert ends the current payment of a loop, but with an outcome instead of an error, so the loop would continue in
-// the next test. Therefore a payment that begins during a revert throws, and so does each one of a failed test.
-// Code that a passed test has started may call again later, because it can be the application under test.
+// the next test. Therefore a payment that begins during a revert throws, and so does each one of a test that has timed
+// out. Code that another test has started may call again later, because it can be the application under test.
 /** @import { Network } from "posnet-client" */
 /** @import { Flows } from "./flows.js" */
+import { setImmediate } from "node:timers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ResetError } from "posnet-client";
+import { warnOnce } from "./program.js";
+import { isInMocha } from "./runner.js";
 
 const paymentMethods = /** @type {const} */ (["transfer", "mint", "delegate", "undelegate", "send", "resolve"]);
 
-/** Milliseconds before a call of a failed test throws. Without a pause, a loop that retries would block the process. */
+/** Milliseconds before a call after a timeout throws. Without a pause, a loop that retries would block the process. */
 const refusalDelay = 20;
 
 /**
@@ -22,12 +25,25 @@ export const newResetError = (message) => Object.assign(Reflect.construct(ResetE
 const newEndedError = () =>
   newResetError("the test of this call has ended, and the network was reverted to a checkpoint");
 
+const leftoverWarning = "code that began before the last revert still pays: " +
+  "if it is that of a test that has timed out, stop it in afterEach, or it changes the chain of later tests";
+
+/**
+ * The payments that a revert refuses. With "loops", those that directly follow one which the revert has ended.
+ * @typedef {"all" | "loops" | "none"} Refusal
+ */
+
 /** Ends the calls of a client together with the test that has made them. */
 export class CallGuard {
   #flows;
   #endedTests = 0;
-  /** @type {Set<Promise<unknown>>} */
-  #reverts = new Set();
+  /** @type {Map<Promise<unknown>, Refusal>} */
+  #reverts = new Map();
+  /** A payment has ended during a revert, and the event loop has not continued since. */
+  #hasJustEnded = false;
+  #epochOfLastRevert = 0;
+  /** Mocha reveals no timeout, so the guard can only warn. */
+  #warnsOfLeftovers = isInMocha();
 
   /** @param {Flows} flows */
   constructor(flows) {
@@ -48,7 +64,7 @@ export class CallGuard {
     return client;
   }
 
-  /** Throws if the caller belongs to a test that has failed. */
+  /** Throws if the caller belongs to a test that has timed out. */
   checkCaller() {
     if (this.#flows.isAbandoned(this.#flows.current)) throw newEndedError();
   }
@@ -61,35 +77,37 @@ export class CallGuard {
   /**
    * Refuses payments until the network has gone back. Then the caller continues in a new epoch.
    * @param {Promise<unknown>} revert
+   * @param {Refusal} refusal
    */
-  async during(revert) {
-    this.#reverts.add(revert);
+  async during(revert, refusal) {
+    this.#reverts.set(revert, refusal);
 
     try {
       await revert;
     } finally {
       this.#reverts.delete(revert);
-      this.#flows.advance();
+      this.#epochOfLastRevert = this.#flows.advance();
     }
   }
 
   /**
-   * A read is never refused, because it can be that of a poller of the application. The loop of a failed test must not
-   * leave its epoch by sharing a connection with a later test.
+   * A read is never refused, because it can be that of a poller of the application.
    * @param {() => Promise<unknown>} begin
    */
   #read(begin) {
     const epoch = this.#flows.current;
-
-    return Promise.resolve(begin()).finally(() => {
-      if (this.#flows.isAbandoned(epoch)) this.#flows.enter(epoch);
-    });
+    return Promise.resolve(begin()).finally(() => this.#flows.enter(epoch)); // see #call
   }
 
   /** @param {() => Promise<unknown>} begin */
   #pay(begin) {
+    const refusals = [...this.#reverts.values()];
+    const isRefused = refusals.includes("all") || (refusals.includes("loops") && this.#hasJustEnded);
+
     // A late payment waits before it throws, or a loop that retries would leave no time for the revert.
-    if (this.#reverts.size > 0) return this.#call(() => Promise.allSettled(this.#reverts), () => true);
+    if (isRefused) return this.#call(() => Promise.allSettled(this.#reverts.keys()), () => true);
+
+    if (this.#warnsOfLeftovers && this.#flows.precedes(this.#epochOfLastRevert)) warnOnce(leftoverWarning);
 
     const endedBefore = this.#endedTests;
     return this.#call(begin, () => this.#endedTests > endedBefore);
@@ -101,16 +119,22 @@ export class CallGuard {
    */
   #call(begin, isTooLate) {
     const flows = this.#flows;
-    const epoch = flows.current;
+    const epoch = this.#warnsOfLeftovers ? flows.currentOrNewest : flows.current;
     const result = flows.isAbandoned(epoch) ? sleep(refusalDelay, undefined, { ref: false }) : begin();
 
     const call = Promise.resolve(result).finally(() => {
+      flows.enter(epoch); // the call may have shared a connection with code of another epoch
+      if (this.#reverts.size > 0) this.#noteEndedPayment();
       if (!flows.isAbandoned(epoch) && !isTooLate()) return;
 
-      flows.enter(epoch); // the call may have shared a connection with a later test
       call.catch(() => {}); // one that no test awaits must not fail the run
       throw newEndedError();
     });
     return call;
+  }
+
+  #noteEndedPayment() {
+    this.#hasJustEnded = true;
+    setImmediate(() => (this.#hasJustEnded = false));
   }
 }

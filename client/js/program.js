@@ -24,7 +24,7 @@ const warn = (message) => process.emitWarning(message, "PosnetWarning");
 const reportedOnce = new Set();
 
 /**
- * Each revert and each attachment would repeat the warning that another process uses the network.
+ * It is for warnings that each test would repeat.
  * @param {string} message
  */
 export function warnOnce(message) {

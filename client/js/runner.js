@@ -21,17 +21,43 @@ export const isFile = (value) => isTest(value) && Reflect.get(value, "name") ===
 
 /**
  * Jest has no public way to learn the result of a test in a hook. Its versions 27 to 30 keep it here.
- * @returns {{ currentlyRunningTest?: { errors?: unknown[] } } | undefined}
+ * @returns {{ currentlyRunningTest?: { errors?: unknown[], invocations?: number } } | undefined}
  */
 function findJestState() {
   const key = Object.getOwnPropertySymbols(globalThis).find((symbol) => symbol.description === "JEST_STATE_SYMBOL");
   return key && Reflect.get(globalThis, key);
 }
 
-/** Returns how many errors the running test of Jest has had, including timeouts and those of its hooks. */
-export const countJestErrors = () => findJestState()?.currentlyRunningTest?.errors?.length ?? 0;
+/** @param {unknown} error of Jest or Vitest */
+function isTimeout(error) {
+  const message = Object(error).message ?? error;
+  return typeof message === "string" && /^(Exceeded timeout of|(Test|Hook) timed out in) /.test(message);
+}
+
+/** Returns what has happened to the running test of Jest and its hooks, or undefined in another runner. */
+export function readJestTest() {
+  const state = findJestState();
+  if (!state) return undefined;
+
+  const { errors = [], invocations = 1 } = state.currentlyRunningTest ?? {};
+  const mayRetry = invocations <= Number(Reflect.get(globalThis, Symbol.for("RETRY_TIMES")));
+  const hasFailed = errors.length > 0 && !mayRetry; // otherwise the suite can still pass
+
+  return { errorCount: errors.length, hasFailed, isCutOff: hasFailed && errors.flat().some(isTimeout) };
+}
+
+/**
+ * Reports whether a runner has given up a failed test whose function or hook may still run, as after a timeout.
+ * @param {TestContext} test
+ */
+export function isCutOff(test) {
+  if ("onTestFinished" in test) return Boolean(Object(test.task.result).errors?.some(isTimeout));
+  return !["testCodeFailure", "subtestsFailed"].includes(Reflect.get(test, "error")?.failureType);
+}
 
 export const isInVitestOrJest = () => Boolean(process.env.VITEST || findJestState());
+
+export const isInMocha = () => ["specify", "suiteTeardown"].some((name) => name in globalThis);
 
 /** @param {TestContext} test */
 function hasEnded(test) {

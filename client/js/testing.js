@@ -6,12 +6,12 @@ import { readActivity } from "./activity.js";
 import {
   checkInteger, checkSize, checkString, checkpointName, checkpointWords, describe, readOptions, specText,
 } from "./arguments.js";
-import { Fixture, logsCommand, unowned } from "./fixture.js";
+import { Fixture, keepUnowned, logsCommand, unowned } from "./fixture.js";
 import { defaultProgram } from "./lookup.js";
 import { CallGuard, newResetError } from "./payments.js";
 import { AttachedNodes, OwnNodes } from "./program.js";
 import {
-  addFileHook, atEnd, countJestErrors, isFile, isInVitestOrJest, isSuite, isTest, whenForgotten,
+  addFileHook, atEnd, isCutOff, isFile, isInMocha, isInVitestOrJest, isSuite, isTest, readJestTest,
 } from "./runner.js";
 import { Wait, reachHeight } from "./waits.js";
 
@@ -200,12 +200,14 @@ class TestNetwork {
     this.#beginChange();
     if (!this.#hasCheckpoint(name)) return this.#goBack(name);
 
-    const errors = countJestErrors();
-    const pardon = errors > 0 ? this.#fixture.flows.abandon() : undefined;
+    const test = readJestTest();
+    if (!test) return this.#guard.during(this.#goBack(name), "loops");
 
-    await this.#guard.during(this.#goBack(name)).finally(() => {
+    const pardon = test.isCutOff ? this.#fixture.flows.abandon() : undefined;
+
+    await this.#guard.during(this.#goBack(name), test.hasFailed ? "all" : "none").finally(() => {
       // If Jest has not waited for this hook, its next tests run in the epoch of the failed one.
-      if (countJestErrors() !== errors) pardon?.();
+      if (readJestTest()?.errorCount !== test.errorCount) pardon?.();
     });
   }
 
@@ -228,11 +230,14 @@ class TestNetwork {
   async use(test) {
     if (!isTest(test)) throw new TypeError("use needs a test's context: without one, call checkpoint and revert");
 
-    await this.#fixture.turns.take(test, () => this.#beginTurn());
+    await this.#fixture.turns.take(test, () => this.#beginTurn(test));
   }
 
-  /** @returns {Promise<(hasFailed: boolean) => Promise<void>>} */
-  async #beginTurn() {
+  /**
+   * @param {api.TestContext} test
+   * @returns {Promise<(hasFailed: boolean) => Promise<void>>}
+   */
+  async #beginTurn(test) {
     if (!this.canRevert) {
       console.warn("posnet: the network of POSNET_URLS cannot revert, so later tests see the changes of this one");
       return async () => {};
@@ -252,9 +257,9 @@ class TestNetwork {
     return async (hasFailed) => {
       this.#savedByTests.pop();
       this.#guard.endTest();
-      if (hasFailed) flows.abandon(epoch);
+      if (hasFailed && isCutOff(test)) flows.abandon(epoch);
 
-      this.#lastRestore = this.#guard.during(this.#restore(before, hasFailed));
+      this.#lastRestore = this.#guard.during(this.#restore(before, hasFailed), "all");
       await this.#lastRestore;
       for (const name of saved) await this.#fixture.discard(name);
     };
@@ -395,18 +400,6 @@ function newNodes(options, isOfSuite) {
   return attach && process.env.POSNET_URLS ? new AttachedNodes(program, isOfSuite) : new OwnNodes(program);
 }
 
-/** @param {Fixture} fixture */
-function keepUnowned(fixture) {
-  unowned.add(fixture);
-
-  whenForgotten(() => {
-    if (!unowned.has(fixture)) return;
-
-    console.warn("posnet: closing a network that has outlived all tests: pass the hook's context to startNetwork");
-    fixture.close().catch(console.error);
-  });
-}
-
 /** @type {typeof api.startNetwork} */
 export async function startNetwork(test, givenOptions) {
   if (test && !isTest(test) && !isSuite(test)) {
@@ -430,7 +423,8 @@ export async function startNetwork(test, givenOptions) {
     else if (test) addFileHook("after", () => fixture.close()); // node:test does not report the end of a suite
     else keepUnowned(fixture);
 
-    if (isOfSuite || (!test && isInVitestOrJest())) fixture.flows.start(); // a script need not pay for it
+    const mayBeShared = isOfSuite || (!test && (isInVitestOrJest() || isInMocha()));
+    if (mayBeShared) fixture.flows.start(); // a script need not pay for it
 
     network = new TestNetwork(fixture, await fixture.nodes.start(options));
     return network;
