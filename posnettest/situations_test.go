@@ -21,7 +21,12 @@ func TestSituations(t *testing.T) {
 	suites := filepath.Join(t.TempDir(), "situations.test")
 	programtest.Program{Path: "go"}.MustRun(t, "test", "-c", "-vet=off", "-o", suites, "./testdata/situations")
 
-	runnertest.Runner{Run: func(t *testing.T, p runnertest.Play) runnertest.Result { return play(t, suites, p) }}.Test(t)
+	const ownClient = "each test has a client of its own, which an application does not share"
+
+	runnertest.Runner{
+		Run:    func(t *testing.T, p runnertest.Play) runnertest.Result { return play(t, suites, p) },
+		Except: map[string]string{"application": ownClient, "lazy_application": ownClient},
+	}.Test(t)
 }
 
 func play(t *testing.T, suites string, p runnertest.Play) runnertest.Result {
@@ -42,6 +47,10 @@ func play(t *testing.T, suites string, p runnertest.Play) runnertest.Result {
 		program.Path = "posnet"
 		twice := []string{"--", "sh", "-c", `"$@" && "$@"`, "sh", suites}
 		args = slices.Concat([]string{"up", "--sample", p.Sample}, freePorts, twice, args)
+	}
+	if p.HasTwoProcesses {
+		program.Path = "posnet"
+		args = slices.Concat([]string{"up", "--sample", p.Sample}, freePorts, []string{"--"}, runnertest.InTwoProcesses(suites), args)
 	}
 
 	out, err := program.CombinedOutput(t.Context(), args...)

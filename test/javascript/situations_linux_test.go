@@ -18,11 +18,18 @@ func TestSituations(t *testing.T) {
 	suitetest.FullOnly(t, "three test runners with dozens of networks")
 
 	const cannotTakeTurns = "without a test's context, concurrent tests cannot take turns"
+	endsPayments := map[string]string{"application": "use ends each payment that overlaps the end of a test"}
 
 	for name, r := range map[string]runnertest.Runner{
-		"node": {Run: play(nodeTest.command("--test-reporter-destination=stdout",
-			"--test-reporter=./reporter.mjs", "--test-reporter-destination="+reportFile, "node.test.cjs"))},
-		"vitest": {Run: play(vitest.command("--reporter=default", "--reporter=json", "--outputFile="+reportFile, "vitest.test.js"))},
+		"node": {
+			Run: play(nodeTest.command("--test-reporter-destination=stdout",
+				"--test-reporter=./reporter.mjs", "--test-reporter-destination="+reportFile, "node.test.cjs")),
+			Except: endsPayments,
+		},
+		"vitest": {
+			Run:    play(vitest.command("--reporter=default", "--reporter=json", "--outputFile="+reportFile, "vitest.test.js")),
+			Except: endsPayments,
+		},
 		"jest": {
 			Run: play(jest.command("--json", "--outputFile="+reportFile, "jest.test.cjs")),
 			Except: map[string]string{
@@ -51,6 +58,9 @@ func play(command []string) func(*testing.T, runnertest.Play) runnertest.Result 
 		if p.IsAttached {
 			args = underUp(p.Sample, args...)
 			mustRun(t, dir, env, args...)
+		}
+		if p.HasTwoProcesses {
+			args = underUp(p.Sample, runnertest.InTwoProcesses(args...)...)
 		}
 
 		output, err := run(dir, env, args...)

@@ -20,9 +20,15 @@ func (in installation) testSituations(t *testing.T) {
 	t.Parallel()
 	in.fetchLibraries(t, "newest")
 
+	const ofJavaScript = "the helper tells code apart by its thread, not by the promises that it has awaited"
+
 	runnertest.Runner{
-		Run:    in.play,
-		Except: map[string]string{"late_turn": "a process of pytest runs one test at a time, so none waits for its turn"},
+		Run: in.play,
+		Except: map[string]string{
+			"late_turn":        "a process of pytest runs one test at a time, so none waits for its turn",
+			"application":      ofJavaScript,
+			"lazy_application": ofJavaScript,
+		},
 	}.Test(t)
 }
 
@@ -44,6 +50,11 @@ func (in installation) play(t *testing.T, p runnertest.Play) runnertest.Result {
 	runs := 1
 	if p.IsAttached {
 		runs = 2
+	}
+	if p.HasTwoProcesses {
+		command = runnertest.InTwoProcesses(command...)
+	}
+	if p.IsAttached || p.HasTwoProcesses {
 		env = append(env, "ATTACH=1")
 		up := []string{in.program, "up", "--sample", p.Sample, "--api-port=0", "--p2p-port=0", "--console-port=0", "--metrics-port=0", "--"}
 		command = slices.Concat(up, command)

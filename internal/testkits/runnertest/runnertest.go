@@ -27,6 +27,10 @@ type Situation struct {
 
 	IsOnOneCore bool // the runner must not use more than one processor
 	IsAttached  bool // the suite sets the option attach, and runs twice on one chain of "posnet up -- COMMAND"
+
+	// HasTwoProcesses means that the suite sets the option attach, and runs as InTwoProcesses. It mints only if the variable ROLE
+	// is not "second", and then runs the shell command in MEETING.
+	HasTwoProcesses bool
 }
 
 // Situations is the table that all runners play.
@@ -49,6 +53,12 @@ var Situations = []Situation{
 	{Name: "readers"},
 	// The second run finds the chain as the first one has found it.
 	{Name: "attached", IsAttached: true},
+	// The checks of two processes only read. They pass with a warning, and the chain goes back after the last one.
+	{Name: "processes", HasTwoProcesses: true},
+	// An application pays through the helper's client without a pause, while all tests pass. It gets no error.
+	{Name: "application"},
+	// A test starts an application that pays through the helper's client, and fails. The checks pay through that application.
+	{Name: "lazy_application", Failures: 1},
 }
 
 // Play is one run of a suite.
@@ -90,6 +100,10 @@ func (r Runner) Test(t *testing.T) {
 }
 
 func (p Play) check(t *testing.T, r Result) {
+	if p.HasTwoProcesses {
+		checkTwoProcesses(t, r.Output)
+	}
+
 	isCheck := func(name string) bool { return strings.Contains(strings.ToLower(name), "check") }
 	passedChecks := slices.DeleteFunc(slices.Clone(r.Passed), func(name string) bool { return !isCheck(name) })
 

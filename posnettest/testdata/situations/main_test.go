@@ -5,6 +5,7 @@ import (
 	"context"
 	"log"
 	"os"
+	"os/exec"
 	"testing"
 	"time"
 
@@ -19,13 +20,19 @@ var (
 
 func TestMain(m *testing.M) {
 	var attach posnettest.Option
-	if os.Getenv("SITUATION") == "attached" {
+	if os.Getenv("SITUATION") == "attached" || os.Getenv("SITUATION") == "processes" {
 		attach = posnettest.Attach()
 	}
 
 	var err error
 	if shared, err = posnettest.StartShared(prepare, posnettest.Sample(os.Getenv("SAMPLE")), attach); err != nil {
 		log.Fatal(err)
+	}
+
+	if meeting := os.Getenv("MEETING"); meeting != "" {
+		if err := exec.Command("sh", "-c", meeting).Run(); err != nil {
+			log.Fatal(err)
+		}
 	}
 
 	m.Run()
@@ -35,6 +42,10 @@ func TestMain(m *testing.M) {
 }
 
 func prepare(network *posnettest.Network) error {
+	if os.Getenv("ROLE") == "second" {
+		return nil
+	}
+
 	ctx := context.Background()
 	if _, err := network.Client.Mint(ctx, till, 500); err != nil || os.Getenv("SITUATION") != "readers" {
 		return err
@@ -71,6 +82,9 @@ func check(t *testing.T) {
 	network := shared.Use(t)
 	expect(t, network, "till", 500)
 	expect(t, network, "group", 0)
+	if os.Getenv("SITUATION") == "processes" {
+		return
+	}
 
 	if os.Getenv("SITUATION") == "readers" {
 		network.Set("builder: {when: pool.size >= 1}")

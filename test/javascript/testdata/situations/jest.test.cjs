@@ -10,16 +10,15 @@ require("./suite.cjs")({
   beforeEach,
   isolate: (network) => afterEach(() => network().revert(saved)),
 
-  setUp(isAttached, { start, prepare }) {
-    let network, found;
+  setUp({ start, prepare, saveFound, restoreFound }) {
     beforeAll(async () => {
-      network = await start(null);
-      if (isAttached) found = await network.checkpoint();
+      const network = await start(null);
+      await saveFound();
       await prepare();
       saved = await network.checkpoint();
     });
     afterAll(async () => {
-      if (isAttached) await network.revert(found);
+      await restoreFound();
       await closeNetworks();
     });
   },

@@ -8,5 +8,5 @@ require("./suite.cjs")({
   atEnd: (t, hook) => t.after(hook),
   isolate: (network) => beforeEach((t) => network().use(t)),
 
-  setUp: (_, { start, prepare }) => before((suite) => start(suite).then(prepare)),
+  setUp: ({ start, prepare }) => before((suite) => start(suite).then(prepare)),
 });

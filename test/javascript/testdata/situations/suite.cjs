@@ -3,7 +3,7 @@ const assert = require("node:assert/strict");
 const { setTimeout: sleep } = require("node:timers/promises");
 const { startNetwork } = require("posnet-client/testing");
 
-const { SITUATION, SAMPLE, ORDER } = process.env;
+const { SITUATION, SAMPLE, ORDER, ROLE } = process.env;
 let seed = Number(BigInt(ORDER) % 1_000_000n);
 
 /** Calls functions that declare tests, in a random order. */
@@ -63,13 +63,24 @@ module.exports = (runner) => {
   };
 
   runner.describe(SITUATION, {}, () => {
-    const isAttached = SITUATION === "attached";
+    const isAttached = SITUATION === "attached" || SITUATION === "processes";
 
-    runner.setUp(isAttached, {
+    runner.setUp({
       start: async (context) => (suite.network = await startNetwork(context, { sample: SAMPLE, attach: isAttached })),
       async prepare() {
-        await suite.network.client.mint("label:till", 500);
+        if (ROLE !== "second") await suite.network.client.mint("label:till", 500);
         await suite.prepare();
+      },
+
+      // Without a suite's context, the tests undo their preparation themselves.
+      async saveFound() {
+        if (isAttached && ROLE !== "second") await suite.network.checkpoint("found");
+      },
+      async restoreFound() {
+        if (!isAttached || ROLE === "first") return;
+
+        await suite.network.revert("found");
+        await suite.network.deleteCheckpoint("found");
       },
     });
     require(`./${SITUATION}.cjs`)(suite);

@@ -16,15 +16,14 @@ require("./suite.cjs")({
   atEnd: (t, hook) => t.onTestFinished(hook),
   isolate: (network) => beforeEach(({ task, onTestFinished }) => network().use({ task, onTestFinished })),
 
-  setUp(isAttached, { start, prepare }) {
-    let network, found;
+  setUp({ start, prepare, saveFound, restoreFound }) {
     beforeAll(async () => {
-      network = await start(null);
-      if (isAttached) found = await network.checkpoint();
+      await start(null);
+      await saveFound();
       await prepare();
     });
     afterAll(async () => {
-      if (isAttached) await network.revert(found);
+      await restoreFound();
       await closeNetworks();
     });
   },

@@ -1,6 +1,7 @@
 """What the suites of the situations in internal/testkits/runnertest have in common."""
 
 import os
+import subprocess
 import time
 
 import pytest
@@ -14,7 +15,11 @@ if os.environ.get("ONE_CORE") and hasattr(os, "sched_setaffinity"):
 @pytest.fixture(scope="session")
 def prepared_network():
     with Network(sample=os.environ["SAMPLE"], attach=bool(os.environ.get("ATTACH"))) as network:
-        network.client.mint("label:till", 500)
+        if os.environ.get("ROLE") != "second":
+            network.client.mint("label:till", 500)
+        if "MEETING" in os.environ:
+            subprocess.run(["sh", "-c", os.environ["MEETING"]], check=True)
+
         yield network
 
 
