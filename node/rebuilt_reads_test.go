@@ -186,7 +186,7 @@ func (c *comparison) dropOwnFields(when phase, op message.Op, result object) {
 	case message.OpPeers:
 		clear(result)
 	case message.OpWinners:
-		dropFields(result["winners"], "commitTime")
+		dropFields(result["winners"], "commitTime", "commitRound")
 	case message.OpValidators:
 		dropFields(result["validators"], "online", "height", "voteHeight")
 		if !c.hasSameAudit(when) {

@@ -103,7 +103,7 @@ func (f *batcherFixture) receive(peer types.PublicKey, v types.Vote) {
 	if verified, err := types.VerifyMessage(&v, f.network, f.set); err == nil {
 		f.deliver([]types.Verified{verified})
 	} else {
-		f.reject(peer)
+		f.reject(&receivedVote{peer: peer})
 	}
 }
 

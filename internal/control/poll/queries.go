@@ -81,7 +81,7 @@ func (s subject) queries(network *message.Status) []query {
 		},
 		{
 			op: message.OpWinners, args: arguments{"height": s.height, "limit": 1},
-			local: "winners.validator winners.commitTime", isRequired: true,
+			local: "winners.validator winners.commitTime winners.commitRound", isRequired: true,
 		},
 		{op: message.OpDraw, args: arguments{"height": s.height}, local: "winner participants.name order.name"},
 		{

@@ -34,16 +34,17 @@ var localFields = map[message.Op]string{
 	message.OpPeers:               "peers.*",
 	message.OpValidators:          "validators.online validators.height validators.voteHeight",
 	message.OpBalance:             "pendingNonce",
-	message.OpWinners:             "winners.validator winners.commitTime",
+	message.OpWinners:             "winners.validator winners.commitTime winners.commitRound",
 	message.OpDraw:                "winner participants.name order.name",
 	message.OpFairness:            "participants.name",
 	message.OpEvidence:            "evidence proposals",
 	message.OpValidatorSetChanges: "handovers.certificate.round handovers.certificate.signatures",
-	message.OpSubscribe:           "head index block.name winner.validator winner.commitTime",
+	message.OpSubscribe:           "head index block.name winner.validator winner.commitTime winner.commitRound",
 	message.OpUnsubscribe:         "height head",
 	message.OpChallenge:           "challenge",
 	message.OpHistory:             "next",
 	message.OpEvents:              "next",
+	message.OpRounds:              "node state step resumed start durationMs totalStake quorumStake validators rounds",
 }
 
 // chainFields of a status follow from the chain. All others describe the node.
@@ -235,6 +236,7 @@ func (s sweepSubject) networkRequests() []request {
 		each(message.OpStaking, arguments{}),
 		each(message.OpValidators, arguments{}, arguments{"height": height}, arguments{"height": future}),
 		each(message.OpDraw, arguments{}, arguments{"height": height}, arguments{"height": height, "limit": 1}, arguments{"height": future}),
+		each(message.OpRounds, arguments{"height": height}, arguments{}, arguments{"height": future}),
 		each(message.OpStakes, arguments{}, arguments{"from": 2, "to": height + 1}, arguments{"limit": 3}),
 		each(message.OpValidatorSetChanges, arguments{}, arguments{"limit": 1}, arguments{"from": s.network.Height}),
 	)

@@ -16,7 +16,7 @@ import { checkAmount, newTransfer } from "./transfers.js";
 /** Operations that must not be repeated, or that belong to one connection. */
 const writes = ["merge", "subscribe", "unsubscribe", "join", "leave", "faults", "mine"];
 const readsWithMinHeight = [
-  "balance", "block", "blocks", "delegations", "events", "history", "proof", "record", "staking", "winners",
+  "balance", "block", "blocks", "delegations", "events", "history", "proof", "record", "rounds", "staking", "winners",
 ];
 const sendOptions = ["timeout", "signal", "onpending", "onprogress", "wait"];
 

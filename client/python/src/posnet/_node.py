@@ -39,7 +39,18 @@ MAX_DELAY = 0.2
 # Bytes. Beyond them, a node closes the connection, which looks like an outage.
 _MAX_REQUEST_SIZE = 4 << 20
 
-_TAKES_MIN_HEIGHT = {"balance", "block", "blocks", "delegations", "events", "history", "proof", "record", "staking"}
+_TAKES_MIN_HEIGHT = {
+    "balance",
+    "block",
+    "blocks",
+    "delegations",
+    "events",
+    "history",
+    "proof",
+    "record",
+    "rounds",
+    "staking",
+}
 
 _height_lock = ProcessLocal(threading.Lock)
 
