@@ -170,6 +170,8 @@ func (e *Engine) dutiesConfig() duties.Config {
 		ShouldBuildFor: func(winner types.PublicKey) bool { return e.builder.ShouldBuildFor(winner) },
 		UntilRuleHolds: func(winner types.PublicKey) time.Duration { return e.builder.UntilRuleHolds(winner) },
 		Build:          func(a consensus.BuildBlock) { e.step(e.builder.Build(a)) },
+
+		OnLatePrecommit: func(v *types.Vote) { e.rounds.Verified(e.self, v, nil) },
 	}
 }
 

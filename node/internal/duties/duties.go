@@ -123,8 +123,10 @@ type Config struct {
 	ShouldBuildFor func(winner types.PublicKey) bool          // there is a reason for the block of a winner
 	UntilRuleHolds func(winner types.PublicKey) time.Duration // how long to wait for the rule instead of passing
 	Build          func(consensus.BuildBlock)                 // builds a block and passes it to the core
-	Reevaluate     func()                                     // the reasons for a block may have changed
-	Enqueue        func(call func())                          // makes a call on the main loop
+
+	OnLatePrecommit func(*types.Vote) // this validator has signed for a block that was decided without it
+	Reevaluate      func()            // the reasons for a block may have changed
+	Enqueue         func(call func()) // makes a call on the main loop
 }
 
 // stakingDuties passes each event to the duties that it concerns.

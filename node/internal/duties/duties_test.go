@@ -31,14 +31,15 @@ func testConfig(n *parttest.Node) Config {
 		Chain: n.Chain, Pool: n.Pool, Admission: n.Admission, Signer: n.Signer, Evidence: collector,
 		Peers: n.Peers, Links: n, Clock: n.Clock, Logger: n.Logger, Enqueue: n.Enqueue, Requests: &Requests{},
 
-		Suspended:      func() bool { return false },
-		CheckReady:     func() error { return nil },
-		OnlineStake:    func() uint64 { return n.Chain.Next().Validators.Total() },
-		Round:          func() uint32 { return 0 },
-		Idle:           func() time.Duration { return time.Since(start) },
-		HasCandidate:   func() bool { return false },
-		ShouldBuildFor: func(types.PublicKey) bool { return true },
-		Reevaluate:     func() {},
+		Suspended:       func() bool { return false },
+		CheckReady:      func() error { return nil },
+		OnlineStake:     func() uint64 { return n.Chain.Next().Validators.Total() },
+		Round:           func() uint32 { return 0 },
+		Idle:            func() time.Duration { return time.Since(start) },
+		HasCandidate:    func() bool { return false },
+		ShouldBuildFor:  func(types.PublicKey) bool { return true },
+		Reevaluate:      func() {},
+		OnLatePrecommit: func(*types.Vote) {},
 	}
 }
 

@@ -147,6 +147,7 @@ func (s *signers) trackCommit(head chain.DecidedBlock) (err error) {
 	}
 
 	s.Links.Broadcast(p2p.KindVote, vote.Encode())
+	s.OnLatePrecommit(vote)
 	s.attendance.Observe(vote)
 	return nil
 }
