@@ -86,8 +86,8 @@ func (r *Recorder) Observe(event consensus.Event, transitions []transition.Trans
 	r.mu.Unlock()
 	lines.write(r.config.Logger)
 
-	for _, own := range begin.Restored { // they have a place now that the core is in their round
-		r.Verified(r.config.Self, own, begin.Validators)
+	for _, stored := range begin.Restored { // they have a place now that the core is in their round
+		r.Verified(r.config.Self, stored, begin.Validators)
 	}
 }
 

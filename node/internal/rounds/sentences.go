@@ -26,6 +26,10 @@ func (f facts) describeFailure() string {
 	case message.RoundLateProposal:
 		return fmt.Sprintf("%s, but the proposal arrived after %s; %s", drawn, f.proposalDelay(), f.describeLimit())
 	case message.RoundUnchecked:
+		if earlier := f.Proposals[0].ValidRound; earlier != nil {
+			return fmt.Sprintf("%s proposed the block of round %d again, but this node could not check it and that round's prevotes within %s",
+				f.Proposer, *earlier, formatMs(f.LimitMs))
+		}
 		return fmt.Sprintf("%s proposed after %s, but this node could not check the block within %s",
 			f.Proposer, f.proposalDelay(), formatMs(f.LimitMs))
 	case message.RoundInvalidBlock:
@@ -94,7 +98,7 @@ func (f facts) describeCommit(certified uint64) string {
 }
 
 func (f facts) describeAbandoned(committed uint32) string {
-	return fmt.Sprintf("%s, but late precommits decided round %d", f.describeDraw(), committed)
+	return fmt.Sprintf("%s, but the precommits of round %d had decided the height already", f.describeDraw(), committed)
 }
 
 func (f facts) describeWait(step consensus.Step) string {
