@@ -77,6 +77,12 @@
 // TestHistorySurvivesReplacements (-history-seeds) wipes all honest nodes in turn, next to a peer that falsifies old
 // blocks. Each must get the newest KeepBlocks blocks back, although its power fails meanwhile.
 //
+// # Rounds
+//
+// TestRoundsAgreeWithTheWorld (-rounds-seeds) adds guests and ordered faults, and notes all that reaches each engine. No
+// message, timeout or reason that op rounds reports may contradict that, and no vote that arrived directly may be
+// missing. Each reason must occur.
+//
 // # Mutations
 //
 // TestMutations and TestLivenessMutations plant earlier defects, which the seeds must find.

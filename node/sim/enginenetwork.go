@@ -25,9 +25,19 @@ type Engines struct {
 	rule     string        // of all builders; empty: buildOnDemand
 	farDelay time.Duration // of all messages from and to node 0, in addition to Scenario.Delay
 	liveness bool          // see livenessMode
+	guests   uint32        // the most that the genesis admits
+	witness  witness       // nil: none
 
 	// drive changes the network and advances its time, before the run continues to its end; nil: none.
 	drive func(*Simulation)
+}
+
+// witness is notified of all that an engine learns from its peers or tells them, before the engine acts on it.
+type witness interface {
+	onStart(p *engineProcess)
+	onReceive(p *engineProcess, from types.PublicKey, m rawMessage)
+	onBroadcast(p *engineProcess, m rawMessage) // including what an order withholds
+	onLink(p *engineProcess, peer types.PublicKey, isConnected bool)
 }
 
 // The builder rules of scenarios.
@@ -76,6 +86,11 @@ func (w *Simulation) startEngines() error {
 	g := &genesis.Genesis{
 		Name: "sim", Time: epoch, Nonce: types.SumHash(fmt.Append(nil, w.Seed)), Authority: w.privateKey("authority", 0).Public(),
 		Params: genesis.Params{OpenAccounts: true, BlockReward: 1, Faucet: true, FaucetMax: initialBalance, MaxUnsignedPerSecond: maxUnsignedPerSecond},
+	}
+	if w.Engines.guests > 0 {
+		g.Params.Guests = true
+		g.Params.MaxGuests = w.Engines.guests
+		g.Params.MaxGuestBalance = types.MaxAmount / 8 / uint64(w.Engines.guests)
 	}
 	if g.Params.Staking = w.Engines.staking; g.Params.Staking.Enabled() {
 		g.ProtocolVersion = cmp.Or(w.Engines.protocol, g.Params.DefaultVersion())

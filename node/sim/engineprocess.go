@@ -45,6 +45,10 @@ func (p *engineProcess) resume() {
 		own.Defect(p)
 	}
 
+	if witness := p.w.Engines.witness; witness != nil {
+		witness.onStart(p)
+	}
+
 	config := *own.Config
 	config.FirstStart = !p.diskLost
 	config.ListsFirstStarts = true
@@ -167,10 +171,18 @@ func (p *engineProcess) receive(from int, message any) {
 	if m.kind == p2p.KindBlocksResponse {
 		p.w.counts.Fetched++
 	}
+	if witness := p.w.Engines.witness; witness != nil {
+		witness.onReceive(p, p.w.Keys[from], m)
+	}
+
 	p.do(func() { p.engine.Message(p.w.Keys[from], m.kind, bytes.Clone(m.bytes)) })
 }
 
 func (p *engineProcess) setConnected(peer types.PublicKey, connected bool) {
+	if witness := p.w.Engines.witness; witness != nil {
+		witness.onLink(p, peer, connected)
+	}
+
 	p.do(func() {
 		if p.connected[peer] { // it may also have been lost and restored since the last notice
 			p.engine.LinkDown(peer)

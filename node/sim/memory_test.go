@@ -20,8 +20,9 @@ func TestMemoryUnderLastingFaults(t *testing.T) {
 		maxGrowth = 25 // from the first half to the second: less than one element per epoch
 	)
 
-	// These have limits that only a much longer run reaches: pool.MaxDropped, and the lifetime of unsigned records.
-	isLimited := regexp.MustCompile(`pool\.dropLog|ledger\.unsignedID`).MatchString
+	// These have limits that only a much longer run reaches: pool.MaxDropped, the lifetime of unsigned records, and
+	// the bytes of the recorded rounds, which their own test fills.
+	isLimited := regexp.MustCompile(`pool\.dropLog|ledger\.unsignedID|^rounds\.(queue|height|round)\.`).MatchString
 
 	for name, hasStaking := range map[string]bool{"weights": false, "staking": true} {
 		t.Run(name, func(t *testing.T) {

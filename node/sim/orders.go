@@ -55,6 +55,10 @@ type checkedLinks struct {
 }
 
 func (l checkedLinks) Broadcast(kind p2p.Kind, payload []byte) {
+	if witness := l.process.w.Engines.witness; witness != nil {
+		witness.onBroadcast(l.process, rawMessage{kind, payload})
+	}
+
 	if p := l.process; p.adversary == nil && l.Misbehavior().Withhold != nil {
 		if m, err := (rawMessage{kind, payload}).decode(); err == nil && signerOf(m) == p.key {
 			p.checkCommits()

@@ -44,6 +44,7 @@ func (r *reference) height() uint64 { return r.chain.State().Height() }
 // recordState records what is compared with later heights.
 func (r *reference) recordState() {
 	entries := fixedEntries + len(r.balances) + len(r.unsigned)
+	entries += 2 * int(r.genesis.Params.MaxGuests) // each has an account for its nonce
 	if pools := r.chain.State().Staking(); pools != nil {
 		entries += 1 + len(pools.Entries()) // with the validators of the newest block
 	}
