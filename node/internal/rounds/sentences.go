@@ -15,14 +15,16 @@ func (f facts) describeFailure() string {
 
 	switch f.Reason {
 	case message.RoundNotConnected:
-		if !f.Guest.IsZero() {
-			return fmt.Sprintf("%s, but %s was not connected", drawn, f.Proposer)
-		}
-		return drawn + ", but was not connected"
+		return f.describeDrawBut("was not connected")
 	case message.RoundNoProposal:
-		return drawn + " and connected, but no proposal arrived " + f.describeWaitEnd()
+		if !f.Guest.IsZero() {
+			drawn += ", and " + f.Proposer + " was"
+		} else {
+			drawn += " and"
+		}
+		return drawn + " connected, but no proposal arrived " + f.describeWaitEnd()
 	case message.RoundPassed:
-		return drawn + ", but had no block to propose, and passed"
+		return f.describeDrawBut("had no block to propose, and passed")
 	case message.RoundLateProposal:
 		return fmt.Sprintf("%s, but the proposal arrived after %s; %s", drawn, f.proposalDelay(), f.describeLimit())
 	case message.RoundUnchecked:
@@ -55,6 +57,14 @@ func (f facts) describeDraw() string {
 	return f.Proposer + " was drawn"
 }
 
+// describeDrawBut adds what the proposer did, which for a guest is its host.
+func (f facts) describeDrawBut(deed string) string {
+	if !f.Guest.IsZero() {
+		deed = f.Proposer + " " + deed
+	}
+	return f.describeDraw() + ", but " + deed
+}
+
 func (f facts) proposalDelay() string { return formatMs(f.Proposals[0].AtMs - f.StartMs) }
 
 // describeWaitEnd says for how long this node has waited. The last node to time out sees the others give up first.
@@ -85,16 +95,25 @@ func (f facts) describeVotes() string {
 		return fmt.Sprintf("%d of %d stake sent a %s for nil, and none for a block", votes.NilStake, f.total, f.Step)
 	case f.Reason == message.RoundTooFewVotes:
 		return fmt.Sprintf("only %d of %d stake sent a %s (%d needed)", votes.Stake, f.total, f.Step, f.quorum)
-	default:
-		return fmt.Sprintf("the %ss were split: %d of %d stake for the block, and %d for nil (%d needed)",
-			f.Step, votes.BlockStake, f.total, votes.NilStake, f.quorum)
 	}
+
+	split := fmt.Sprintf("the %ss were split: %d of %d stake for the block, and %d for nil (%d needed)",
+		f.Step, votes.BlockStake, f.total, votes.NilStake, f.quorum)
+	if both := votes.BlockStake + votes.NilStake; both > votes.Stake {
+		split += "; a validator that voted twice counts for both"
+	}
+	return split
 }
 
 // describeCommit takes the stake of the certificate, which a node that has fetched the block did not see arrive.
 func (f facts) describeCommit(certified uint64) string {
-	return fmt.Sprintf("%s proposed, and %d of %d stake committed (%d needed)",
-		f.Proposer, max(certified, f.Precommits.BlockStake), f.total, f.quorum)
+	deed := " proposed"
+	if !f.Guest.IsZero() {
+		deed = " proposed for a guest"
+	}
+
+	return fmt.Sprintf("%s, and %d of %d stake committed (%d needed)",
+		f.Proposer+deed, max(certified, f.Precommits.BlockStake), f.total, f.quorum)
 }
 
 func (f facts) describeAbandoned(committed uint32) string {
