@@ -1,8 +1,8 @@
 // Command manual writes the manual for a package, with the files that it links. It runs in the root of the repository:
 //
 //	manual archive DIRECTORY   # the manual and the READMEs of an archive
-//	manual npm DIRECTORY       # README.md of the JavaScript client, and manual/
-//	manual wheel DIRECTORY     # README.md of the Python client, and src/posnet/manual/
+//	manual npm DIRECTORY       # the guide of the JavaScript client as README.md, and manual/
+//	manual wheel DIRECTORY     # the guide of the Python client as README.md, and src/posnet/manual/
 //
 // The files keep their paths, so that the commands of the manual find them.
 package main
@@ -19,15 +19,27 @@ import (
 
 // layout says where a kind of package has its manual.
 type layout struct {
-	readmes   []string // in the repository; they go to the top of DIRECTORY
-	dir       string   // of the manual, in DIRECTORY
-	installed string   // leads from an installed README to the manual
+	readmes   map[string]string // the names at the top of DIRECTORY, by their source in the repository
+	dir       string            // of the manual, in DIRECTORY
+	installed string            // leads from an installed README to the manual
 }
 
 var layouts = map[string]layout{
-	"archive": {[]string{"hack/manual/archive/README.md", "hack/manual/archive/README.zh-CN.md"}, ".", "."},
-	"npm":     {[]string{"client/js/README.md"}, "manual", "manual"},
-	"wheel":   {[]string{"client/python/README.md"}, "src/posnet/manual", "../posnet/manual"}, // from NAME.dist-info/METADATA
+	"archive": {
+		readmes:   map[string]string{"hack/manual/archive/README.md": "README.md", "hack/manual/archive/README.zh-CN.md": "README.zh-CN.md"},
+		dir:       ".",
+		installed: ".",
+	},
+	"npm": {
+		readmes:   map[string]string{"docs/javascript-client.md": "README.md"},
+		dir:       "manual",
+		installed: "manual",
+	},
+	"wheel": {
+		readmes:   map[string]string{"docs/python-client.md": "README.md"},
+		dir:       "src/posnet/manual",
+		installed: "../posnet/manual", // from NAME.dist-info/METADATA
+	},
 }
 
 // unlinked matches what each manual has even without a link, because commands and comments name it.
@@ -60,14 +72,14 @@ func (l layout) write(dir string) error {
 		}
 	}
 
-	for _, readme := range l.readmes {
+	for readme, name := range l.readmes {
 		locate := func(linked string) (string, bool) {
-			if l.dir == "." && slices.Contains(l.readmes, linked) { // its translation
-				return path.Base(linked), true
+			if translation, ok := l.readmes[linked]; ok {
+				return translation, true
 			}
 			return path.Join(l.installed, linked), files.add(linked)
 		}
-		if err := copyFile(readme, filepath.Join(dir, path.Base(readme)), locate); err != nil {
+		if err := copyFile(readme, filepath.Join(dir, name), locate); err != nil {
 			return err
 		}
 	}

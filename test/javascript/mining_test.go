@@ -21,7 +21,7 @@ func TestReadmeWithJest(t *testing.T) {
 	t.Parallel()
 	dir := newRunnerDirectory(t)
 
-	program, _, _ := strings.Cut(strings.Split(read(t, "../../client/js/README.md"), "```js\n")[2], "```")
+	program, _, _ := strings.Cut(strings.Split(read(t, "../../docs/javascript-client.md"), "```js\n")[2], "```")
 	write(t, dir, "payout.test.cjs", program)
 
 	jest.expectPassed(t, mustRun(t, dir, nil, jest.command("payout.test.cjs")...), 1)

@@ -46,7 +46,7 @@ func TestPackage(t *testing.T) {
 	t.Run("examples", func(t *testing.T) {
 		t.Parallel()
 
-		pages := in.read(t, "client/python/README.md") + in.read(t, "docs/test-in-python.md")
+		pages := in.read(t, "docs/python-client.md") + in.read(t, "docs/test-in-python.md")
 		blocks := pythonBlock.FindAllStringSubmatch(pages, -1)
 		if len(blocks) == 0 {
 			t.Fatal("the pages have no example in Python")
