@@ -68,7 +68,7 @@ func (c *command) parseSection(title, content string) error {
 	case "Usage":
 		c.usage = content
 		return nil
-	case "Examples":
+	case "Examples", "To begin":
 		c.examples = content
 		return nil
 	case "Flags", "Global Flags":

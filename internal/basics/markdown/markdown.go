@@ -16,8 +16,6 @@ var (
 	codeOrHeading = regexp.MustCompile("(?s:```.*?```)|(?m:^(#+) (.+)$)")
 )
 
-var punctuation = regexp.MustCompile(`[^\pL\pN _-]`)
-
 // Relink rewrites the links of a page to the files of the repository. page and file are paths from its root.
 // locate returns where the reader finds a file. A link to a file that the reader lacks becomes text that names the file.
 func Relink(page, text string, locate func(file string) (target string, ok bool)) string {
@@ -59,31 +57,12 @@ func resolve(page, address string) (file string, ok bool) {
 	return path.Join(path.Dir(page), address), address != "" && !strings.Contains(address, ":")
 }
 
-// Section returns the first heading with an anchor, and its text with all subsections.
-func Section(text, anchor string) (section string, ok bool) {
-	var start, level int
-
-	for _, match := range codeOrHeading.FindAllStringSubmatchIndex(text, -1) {
-		if isCode := match[2] < 0; isCode {
-			continue
+// WithoutLinks replaces each link and picture with its label.
+func WithoutLinks(text string) string {
+	return codeOrLink.ReplaceAllStringFunc(text, func(match string) string {
+		if isCode := strings.HasPrefix(match, "`"); isCode {
+			return match
 		}
-
-		marks, title := text[match[2]:match[3]], text[match[4]:match[5]]
-		if ok && len(marks) <= level {
-			return text[start:match[0]], true
-		}
-		if !ok && Anchor(title) == anchor {
-			start, level, ok = match[0], len(marks), true
-		}
-	}
-
-	if !ok {
-		return "", false
-	}
-	return text[start:], true
-}
-
-// Anchor returns the anchor that GitHub and the site give to a heading.
-func Anchor(title string) string {
-	return strings.ReplaceAll(punctuation.ReplaceAllString(strings.ToLower(title), ""), " ", "-")
+		return codeOrLink.FindStringSubmatch(match)[2]
+	})
 }

@@ -1,11 +1,13 @@
-// Package manual has the command that prints the manual.
+// Package manual has the command that prints and searches the manual.
 package manual
 
 import (
 	"cmp"
+	"fmt"
 	"io"
 	"io/fs"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -18,37 +20,72 @@ import (
 // docsDir is where the repository has the pages.
 const docsDir = "docs/"
 
+// indexPage is the name of the list of pages.
+const indexPage = "README"
+
 // New returns the command manual.
 func New() *cobra.Command {
-	return &cobra.Command{
-		Use:   "manual [PAGE]",
-		Short: "Print a page of the manual, or list the pages",
-		Long: `Print a page of the manual as Markdown. Without PAGE, print the list of pages.
-The manual is a part of this program, so it needs no internet.
+	cmd := &cobra.Command{
+		Use:   "manual [PAGE | WORD...]",
+		Short: "Print a page of the manual, or search it for a word",
+		Long: `Print a page of the manual as Markdown. Without arguments, print the list of
+pages. The manual is a part of this program, so it needs no internet.
 
-To follow a link, pass its target as PAGE. PAGE#SECTION prints one section.`,
+To follow a link, pass its target as PAGE. PAGE#SECTION prints one section.
+
+If the argument names no page, list the sections that have all the words. The
+best matches come first, each with the command that prints it.`,
 		Example: `  posnet manual
   posnet manual getting-started
-  posnet manual "api#errors"`,
-		Args:              usage.Args("[PAGE]"),
+  posnet manual "api#errors"
+  posnet manual bookmark`,
+		Args:              cobra.ArbitraryArgs,
 		ValidArgsFunction: usage.CompleteArgs(usage.Complete(pageNames)),
-		RunE:              run,
 	}
+	all := cmd.Flags().Bool("all", false, "list every section with the words, even if they name a page")
+
+	cmd.RunE = func(cmd *cobra.Command, args []string) error {
+		request := strings.TrimSpace(strings.Join(args, " "))
+		name, anchor, hasAnchor := strings.Cut(request, "#")
+		file, text, isPage := find(cmp.Or(name, indexPage))
+
+		switch {
+		case *all && request == "":
+			return usage.Errorf("--all requires a word to search for, such as bookmark")
+		case *all, !isPage && !hasAnchor:
+			return printMatches(cmd, request, *all)
+		case !isPage:
+			return usage.Errorf("the manual has no page %.80q: %s lists the pages", name, cmd.CommandPath())
+		case anchor == "":
+			return printText(cmd, file, text)
+		}
+		return printSection(cmd, file, text, anchor)
+	}
+
+	return cmd
 }
 
-func run(cmd *cobra.Command, args []string) error {
-	name, anchor, _ := strings.Cut(strings.Join(args, ""), "#")
-
-	file, text, ok := find(cmp.Or(name, "README"))
-	if !ok {
-		return usage.Errorf("the manual has no page %.80q: %s lists the pages", name, cmd.CommandPath())
-	}
-	if anchor != "" {
-		if text, ok = markdown.Section(text, markdown.Anchor(anchor)); !ok {
-			return usage.Errorf("the page has no section %.80q: %s %s prints all sections", anchor, cmd.CommandPath(), nameOf(file))
-		}
+// printSection prints a section of a page. A link of an earlier release can name a section that is on another page by now,
+// so a heading that only one page has is found there.
+func printSection(cmd *cobra.Command, file, text, anchor string) error {
+	if section, ok := markdown.Section(text, markdown.Anchor(anchor)); ok {
+		return printText(cmd, file, section)
 	}
 
+	others := slices.DeleteFunc(readSections(), func(s section) bool { return s.Anchor != markdown.Anchor(anchor) })
+	if len(others) != 1 {
+		return usage.Errorf("the page has no section %.80q: %s %s prints all sections", anchor, cmd.CommandPath(), nameOf(file))
+	}
+
+	moved := others[0]
+	fmt.Fprintf(cmd.ErrOrStderr(), "this section is on the page %s\n", moved.page)
+	file, text, _ = find(moved.page)
+
+	return printSection(cmd, file, text, moved.Anchor)
+}
+
+// printText prints text from a page, with links that this command can follow.
+func printText(cmd *cobra.Command, file, text string) error {
 	text = markdown.Relink(file, text, func(linked string) (string, bool) {
 		_, _, exists := find(linked)
 		return nameOf(linked), exists && strings.HasPrefix(linked, docsDir)

@@ -1,6 +1,7 @@
 package manual
 
 import (
+	"io"
 	"os"
 	"regexp"
 	"slices"
@@ -15,12 +16,15 @@ var (
 	reference = regexp.MustCompile(`(?:\]\(|posnet manual )([\w./#-]+)[)"\n]`)
 )
 
-func printPage(name string) (string, error) {
+func printPage(args ...string) (string, error) {
 	var out strings.Builder
 	cmd := New()
 	cmd.SetOut(&out)
+	cmd.SetErr(io.Discard)
+	cmd.SetArgs(args)
+	cmd.SilenceUsage = true
 
-	err := run(cmd, []string{name})
+	err := cmd.Execute()
 	return out.String(), err
 }
 
@@ -45,7 +49,7 @@ func TestReferencesOpen(t *testing.T) {
 
 	for i := 0; i < len(queue); i++ {
 		text, err := printPage(queue[i])
-		if err != nil || text == "" {
+		if err != nil || text == "" || isSearchResult(text) {
 			t.Errorf("%s does not open: %v", queue[i], err)
 		}
 		follow(text)
@@ -57,9 +61,34 @@ func TestReferencesOpen(t *testing.T) {
 }
 
 func TestUnknownPages(t *testing.T) {
-	for _, name := range []string{"nothing", "api#nothing", "reference", "../go.mod", "/"} {
+	for _, name := range []string{"zzz", "api#nothing", "zzz#errors", "cli#limits", "../go.mod", "bookmark zzz", "(.*", "\xff", "--all"} {
 		if text, err := printPage(name); text != "" || usage.ExitCode(err) != 2 {
 			t.Errorf("%s prints %.40q with the error %v", name, text, err)
 		}
+	}
+}
+
+// Scripts and printed advice name the pages of release 0.6.0.
+func TestReleasedPagesOpen(t *testing.T) {
+	const pages = `README README.zh-CN alerts api architecture break build cli compose.yaml getting-started glossary hosts install-posnet
+		install lab lab.zh-CN metrics network-tests node operator own-node page performance platforms protocol-staking protocol commands labels
+		node-process objects posnetwork possnapshot postest releases status test-rules reference/commands reset rules snapshots staking
+		teach-staking teach-staking.zh-CN teach teach.zh-CN test-your-app troubleshooting upgrading verify`
+
+	for _, name := range strings.Fields(pages) {
+		if text, err := printPage(name); err != nil || isSearchResult(text) {
+			t.Errorf("%s prints %.40q with the error %v, want the page", name, text, err)
+		}
+	}
+}
+
+func TestMovedSectionOpens(t *testing.T) {
+	want, err := printPage("repair#a-lost-volume")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if got, err := printPage("operator#a-lost-volume"); got != want {
+		t.Errorf("the section's former address prints %.40q with the error %v", got, err)
 	}
 }

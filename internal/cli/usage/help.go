@@ -23,3 +23,10 @@ func PrefixExamples(root *cobra.Command, prefix string) {
 		}
 	}
 }
+
+// EndHelpWithExamples moves the examples of a program to the end of its help, where a small terminal still shows them after the long
+// list of commands. The help of its subcommands keeps its order.
+func EndHelpWithExamples(root *cobra.Command) {
+	template := strings.Replace(root.UsageTemplate(), "{{if .HasExample}}", "{{if and .HasExample .HasParent}}", 1)
+	root.SetUsageTemplate(template + "{{if not .HasParent}}\nTo begin:\n{{.Example}}\n{{end}}")
+}

@@ -1,0 +1,125 @@
+package manual
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/posnet/posnet/internal/basics/markdown"
+)
+
+// section is a heading of a page with its own text, without its subsections.
+type section struct {
+	markdown.Part
+	page string
+}
+
+// readSections returns the sections of all pages except the index, which only names other pages.
+// The Chinese index stays: it is the only Chinese text about most subjects.
+func readSections() (sections []section) {
+	for _, page := range pageNames(nil, nil) {
+		if page == indexPage {
+			continue
+		}
+
+		_, text, _ := find(page)
+		for _, part := range markdown.Parts(text) {
+			sections = append(sections, section{Part: part, page: page})
+		}
+	}
+
+	return sections
+}
+
+// match is a section that has all words of a search.
+type match struct {
+	section
+	prose string // its text without the heading and without markup, on one line
+
+	titleShare float64 // the part of its heading that the words cover, from 0 to 1
+	mentions   int     // of the rarest word
+}
+
+// search returns the sections that have all words, the best first. A section about the words, which has them in its heading, comes before
+// one that only mentions them. So "up" finds the heading "posnet up" before the many sentences with "up to".
+func search(sections []section, words []string) (matches []match) {
+	patterns := make([]*regexp.Regexp, len(words))
+	for i, word := range words {
+		patterns[i] = wordPattern(word)
+	}
+	isChinese := strings.ContainsFunc(strings.Join(words, ""), isHan)
+
+	for _, s := range sections {
+		if strings.HasSuffix(s.page, ".zh-CN") && !isChinese {
+			continue // a translation would repeat the match of its original
+		}
+		if m, ok := matchSection(s, patterns); ok {
+			matches = append(matches, m)
+		}
+	}
+
+	slices.SortStableFunc(matches, func(a, b match) int {
+		return cmp.Or(cmp.Compare(b.titleShare, a.titleShare), cmp.Compare(b.mentions, a.mentions))
+	})
+	return matches
+}
+
+func matchSection(s section, patterns []*regexp.Regexp) (match, bool) {
+	_, body, _ := strings.Cut(s.Text, "\n")
+	m := match{section: s, prose: plainText(body)}
+
+	var counts []int
+	var covered int
+	isAllInTitle := true
+
+	for _, pattern := range patterns {
+		inTitle := pattern.FindAllString(s.Title, -1)
+		covered += len(strings.Join(inTitle, ""))
+		isAllInTitle = isAllInTitle && len(inTitle) > 0
+		counts = append(counts, len(inTitle)+len(pattern.FindAllString(m.prose, -1)))
+	}
+
+	if isAllInTitle {
+		m.titleShare = float64(covered) / float64(len(s.Title))
+	}
+	m.mentions = slices.Min(counts)
+
+	return m, m.mentions > 0
+}
+
+var (
+	startsWithLetter = regexp.MustCompile(`^\w`)
+	endsWithLetter   = regexp.MustCompile(`\w$`)
+)
+
+// wordPattern matches a whole word in any case, also with an English ending: "drain" finds "drains", but "up" does not find "upgrade".
+// Chinese has no spaces between words, so its characters match anywhere.
+func wordPattern(word string) *regexp.Regexp {
+	pattern := regexp.QuoteMeta(strings.ToValidUTF8(word, "\uFFFD"))
+	if startsWithLetter.MatchString(word) {
+		pattern = `\b` + pattern
+	}
+	if endsWithLetter.MatchString(word) {
+		pattern += `(?:e?s|e?d|ing)?\b`
+	}
+
+	return regexp.MustCompile("(?i)" + pattern)
+}
+
+var (
+	// markup matches the fences of code, the outer borders of a table, the line below its header, and the marks of code and emphasis.
+	markup = regexp.MustCompile("(?m)```\\w*|^[| -]+$|^\\||\\|$|[`*]")
+	// wrappedChinese matches a line break between Chinese characters, which can be inside a word.
+	wrappedChinese = regexp.MustCompile(`(\p{Han})\n *(\p{Han})`)
+)
+
+func plainText(text string) string {
+	text = markup.ReplaceAllString(markdown.WithoutLinks(text), "")
+	text = wrappedChinese.ReplaceAllString(text, "$1$2")
+
+	return strings.Join(strings.Fields(text), " ")
+}
+
+func isHan(r rune) bool { return unicode.Is(unicode.Han, r) }
