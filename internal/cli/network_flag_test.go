@@ -21,6 +21,7 @@ var withoutNetworkFlag = map[string]string{
 	"version": "it uses no network",
 	"manual":  "it uses no network",
 	"lab":     "its server need not be a node",
+	"node":    "its genesis names the network",
 }
 
 func TestEveryCommandTakesNetwork(t *testing.T) {

@@ -22,6 +22,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/manual"
 	"github.com/posnet/posnet/internal/cli/network"
 	"github.com/posnet/posnet/internal/cli/output"
+	"github.com/posnet/posnet/internal/cli/runnode"
 	"github.com/posnet/posnet/internal/cli/test"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/cli/wallet"
@@ -108,7 +109,8 @@ You can also send transfers, query nodes and verify a chain. posnet calls each
 transaction, such as a transfer or a delegation, a record.`
 	root.Example = `  posnet up                               # run a network
   posnet send --from dev0 --to dev1 50    # use it from another terminal
-  posnet manual getting-started           # read the tutorial`
+  posnet manual getting-started           # read the tutorial
+  posnet manual bookmark                  # search the manual for a word`
 
 	addGroup(root, "network", "Run a network:",
 		network.NewUp(),
@@ -120,6 +122,7 @@ transaction, such as a transfer or a delegation, a record.`
 		network.NewFault(),
 		network.NewMine(),
 		network.NewSet(),
+		runnode.New(version),
 	)
 	addGroup(root, "state", "Save, go back, or start over:",
 		network.NewCheckpoint(),
@@ -157,6 +160,7 @@ transaction, such as a transfer or a delegation, a record.`
 	addVersion(root, version)
 	usage.CompleteCommonFlags(root)
 	usage.WrapFlagHelp(root)
+	usage.EndHelpWithExamples(root)
 
 	return root
 }

@@ -14,7 +14,8 @@ var formatNames = regexp.MustCompile(`\b(text|json|yaml)\b`)
 
 // fileFlags are the flags whose value is the path of a file.
 var fileFlags = []string{
-	"binary", "check", "data-file", "file", "filename", "genesis", "junit", "kubeconfig", "node", "plot", "report", "snapshot", "write",
+	"binary", "check", "config", "data-file", "file", "filename", "genesis", "junit", "keys", "kubeconfig",
+	"node", "plot", "report", "snapshot", "write",
 }
 
 // CompleteCommonFlags completes the flags that have the same meaning in all commands below root. Nothing else falls

@@ -27,6 +27,7 @@ sessions:
       - {run: posnet manual, prints: getting-started}
       - {run: posnet manual getting-started, prints: posnet up}
       - {run: 'posnet manual "api#errors"', prints: '^#+ Errors'}
+      - {run: posnet manual bookmark, prints: 'manual "build#'}
 
   - name: pages
     places: [laptop]
@@ -34,6 +35,7 @@ sessions:
       - {run: posnet manual api, prints: merge}
       - {run: posnet manual lab, prints: prev_hash}
       - {run: posnet manual own-node, prints: --conformance}
+      - {run: posnet manual nodes-by-hand, prints: posnet node --genesis}
 
   - name: homework
     places: [laptop]
@@ -343,6 +345,7 @@ sessions:
         until: test "$(posnet balance label:shop --network quickstart-fork)" = 8
 
 notRun:
+  posnet node --genesis genesis.json --config config.json --keys keys.json: It needs several hosts. TestNodesByHand in test/manual runs it.
   posnet test --node dave=bin/node --conformance: It takes minutes. TestStockNodes in test/brokennode runs it with another path.
   kubectl posnet logs quickstart --follow --since 5m: Only a real kubelet has logs. testKubectl in test/e2e runs it with other flags.
   kubectl posnet test -f application.yaml --repeat -- pytest: >-

@@ -1,0 +1,105 @@
+package manual_test
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"os"
+	"path/filepath"
+	"regexp"
+	"runtime"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/posnet/posnet/internal/testkits/programtest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
+	"github.com/posnet/posnet/test/await"
+	"github.com/posnet/posnet/test/freeport"
+)
+
+var hostsScript = regexp.MustCompile("(?s)```sh\n(hosts=.*?)```")
+
+// TestNodesByHand follows nodes-by-hand.md. Four loopback addresses stand for the computers.
+func TestNodesByHand(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("only Linux has several loopback addresses")
+	}
+	suitetest.NeedProgram(t, "jq")
+	t.Parallel()
+
+	s := &shell{t: t, program: buildPosnet(t), dir: t.TempDir()}
+	page := writeWithOwnAddresses(t, docsDir+"nodes-by-hand.md")
+	commands := readCommands(t, page)
+	script := hostsScript.FindStringSubmatch(readText(t, page))
+	if len(commands) != 5 || script == nil {
+		t.Fatalf("the page must have the script, and up, down, node, send and verify: got %q", commands)
+	}
+	setup, runNode, send, verify := commands[:2], commands[2], commands[3], commands[4]
+
+	for _, c := range setup {
+		checkOutput(t, c, s.execute(c.line))
+	}
+	programtest.Program{Path: "sh", Dir: s.dir}.MustRun(t, "-ec", script[1])
+
+	// A quorum is enough, and dave catches up later.
+	for _, name := range []string{"alice", "bob", "carol"} {
+		s.startNode(name, runNode.line)
+	}
+	checkOutput(t, send, s.execute(send.line))
+
+	s.startNode("dave", runNode.line)
+	await.NoError(t, "the chain of dave", func() error { return compareOutput(verify, s.execute(verify.line)) })
+}
+
+// writeWithOwnAddresses returns the path of a copy of a page that has loopback addresses and free ports.
+func writeWithOwnAddresses(t *testing.T, page string) string {
+	t.Helper()
+
+	ports, err := freeport.Allocate(2)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(ports.Release)
+
+	_, p2p, _ := net.SplitHostPort(ports.Address(0))
+	_, api, _ := net.SplitHostPort(ports.Address(1))
+	text := strings.NewReplacer("192.0.2.", "127.0.0.", ":9200", ":"+p2p, ":9000", ":"+api).Replace(readText(t, page))
+
+	path := filepath.Join(t.TempDir(), filepath.Base(page))
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return path
+}
+
+// startNode runs a command in the directory of a node, and returns once the node listens. It must stop cleanly after the test.
+func (s *shell) startNode(name, line string) {
+	s.t.Helper()
+
+	dir := filepath.Join(s.dir, name)
+	log, err := os.Create(filepath.Join(dir, "output"))
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	defer log.Close()
+
+	cmd := programtest.Program{Path: s.program, Dir: dir}.Command(context.Background(), strings.Fields(line)...)
+	cmd.Stderr = log
+	if err := cmd.Start(); err != nil {
+		s.t.Fatal(err)
+	}
+	s.t.Cleanup(func() {
+		_ = cmd.Process.Signal(syscall.SIGINT) // Wait reports a process that has ended
+		if err := cmd.Wait(); err != nil {
+			s.t.Errorf("%s ends with %v:\n%s", name, err, readText(s.t, log.Name()))
+		}
+	})
+
+	await.NoError(s.t, "the start of "+name, func() error {
+		if text := readText(s.t, log.Name()); !strings.Contains(text, `"node started"`) {
+			return fmt.Errorf("its log is %q", text)
+		}
+		return nil
+	})
+}
