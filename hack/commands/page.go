@@ -10,7 +10,7 @@ const introduction = `<!-- Written by "make manifests" from the help in internal
 
 # Command reference
 
-This page contains the help of each command. [Commands](../cli.md) explains what they share.
+This page contains the help of each command. [Use the commands](../cli.md) explains what they share.
 
 - [posnet](#posnet) runs networks on your host, and uses any node that it can reach.
 - [kubectl posnet](#kubectl-posnet) works with the networks in a cluster.

@@ -28,7 +28,7 @@ const (
 	anyPort       = "127.0.0.1::9000" // only the first validator, so that the test needs no fixed ports
 )
 
-// TestDocker runs the commands of docs/cli.md for Docker, without a cluster. Only the
+// TestDocker runs the commands of docs/local-networks.md for Docker, without a cluster. Only the
 // tag of the image, the ports and the names of containers differ from the text.
 func TestDocker(t *testing.T) {
 	host, err := cluster.NewHost(t.Context(), os.Stderr)
@@ -44,11 +44,11 @@ func TestDocker(t *testing.T) {
 }
 
 func testDockerRun(t *testing.T, host *cluster.Host, image cluster.Image, sample string) {
-	text, err := os.ReadFile(host.SourcePath("docs/cli.md"))
+	text, err := os.ReadFile(host.SourcePath("docs/local-networks.md"))
 	must(t, err)
 	block := dockerRunBlock.FindSubmatch(text)
 	if block == nil {
-		t.Fatal("docs/cli.md has no docker run command")
+		t.Fatal("docs/local-networks.md has no docker run command")
 	}
 	dir := t.TempDir()
 	user := giveToOrdinaryUser(t, dir)

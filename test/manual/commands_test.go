@@ -74,7 +74,8 @@ func TestCommands(t *testing.T) {
 	t.Parallel()
 
 	pages := map[string]int{
-		"getting-started.md": 8, "cli.md": 9, "teach.md": 1, "break.md": 1, "build.md": 1, "staking.md": 8, "node.md": 6,
+		"getting-started.md": 8, "teach.md": 1, "break.md": 1, "build.md": 1, "staking.md": 8, "node.md": 6,
+		"cli.md": 4, "accounts.md": 5, "local-networks.md": 2,
 	}
 	for page, least := range pages {
 		t.Run(filepath.Base(page), func(t *testing.T) {
@@ -86,6 +87,24 @@ func TestCommands(t *testing.T) {
 			}
 			runPage(t, docsDir+page, dir, least)
 		})
+	}
+}
+
+// TestTroubleshootingCommands runs them on a network with one block.
+func TestTroubleshootingCommands(t *testing.T) {
+	t.Parallel()
+
+	s := &shell{t: t, program: buildPosnet(t), dir: t.TempDir()}
+	defer s.stopNetwork()
+	s.execute("up")
+	s.execute("send --from dev0 --to dev1 1")
+
+	commands := readCommands(t, docsDir+"troubleshooting.md")
+	if len(commands) == 0 {
+		t.Error("troubleshooting.md has no commands")
+	}
+	for _, c := range commands {
+		checkOutput(t, c, s.execute(c.line))
 	}
 }
 
