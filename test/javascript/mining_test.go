@@ -21,7 +21,9 @@ func TestReadmeWithJest(t *testing.T) {
 	t.Parallel()
 	dir := newRunnerDirectory(t)
 
-	program, _, _ := strings.Cut(strings.Split(read(t, "../../docs/javascript-client.md"), "```js\n")[2], "```")
+	_, tests, _ := strings.Cut(read(t, "../../docs/javascript-client.md"), "\n## Tests\n")
+	_, program, _ := strings.Cut(tests, "```js\n")
+	program, _, _ = strings.Cut(program, "```")
 	write(t, dir, "payout.test.cjs", program)
 
 	jest.expectPassed(t, mustRun(t, dir, nil, jest.command("payout.test.cjs")...), 1)
