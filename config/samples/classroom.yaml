@@ -1,6 +1,6 @@
 # A network for lessons: tokens can be sent without keys, and anyone can join the lottery from a phone or with nc.
 #
-#   go run ./cmd/posnet up -f config/samples/classroom.yaml
+#   go run ./cmd/posnet up --sample classroom
 apiVersion: posnet.dev/v1alpha1
 kind: PosNetwork
 metadata:

@@ -144,7 +144,7 @@ func findSample(name string) (sample, error) {
 var (
 	firstClause = regexp.MustCompile(`\w[^:.\r\n]*`)
 	// checkoutCommand matches the command in a sample's first comment, which only works in the repository.
-	checkoutCommand = regexp.MustCompile(`go run \./cmd/posnet \w+ -f \S+`)
+	checkoutCommand = regexp.MustCompile(`go run \./cmd/posnet \w+ (?:-f|--sample) \S+`)
 )
 
 func (s sample) summary() string { return firstClause.FindString(s.text) }
