@@ -3,9 +3,7 @@ package types
 import (
 	"crypto/rand"
 	"slices"
-	"sync/atomic"
 
-	"github.com/oasisprotocol/curve25519-voi/curve"
 	voi "github.com/oasisprotocol/curve25519-voi/primitives/ed25519"
 	"github.com/oasisprotocol/curve25519-voi/primitives/ed25519/extra/cache"
 
@@ -19,13 +17,6 @@ const keyCacheSize = 4096
 
 // largeBatch is the size from which the library uses Pippenger's method, which needs no tables of expanded keys.
 const largeBatch = 95
-
-// expandedShare says that a large batch expands one in so many unknown keys, once the cache is full. Frequent senders
-// still enter it soon, and a crowd that does not fit costs little.
-const expandedShare = 8
-
-// expansions counts the keys that large batches have added to the cache.
-var expansions atomic.Int64
 
 // signatureRules follow ZIP-215 for the signature, so that single and batch verification agree in all
 // edge cases. They are stricter for the key: ZIP-215 also accepts keys of small order and non-canonical
@@ -94,39 +85,49 @@ func (b *SignatureBatch) verifyAll() []bool {
 		return []bool{VerifySignature(s.key, s.message, s.sig)}
 	}
 
-	verifier := voi.NewBatchVerifierWithCapacity(len(b.pending))
-	add := (*pendingSignature).addWithCachedKey
-	if len(b.pending) >= largeBatch {
-		verifier.ForceNoPublicKeyExpansion()
-		add = (*pendingSignature).addToLargeBatch
-	}
-	for i := range b.pending {
-		add(&b.pending[i], verifier)
+	workcount.AddBatch(len(b.pending))
+	if len(b.pending) >= largeBatch || b.hasRepeatedKeys() {
+		return b.verifyByKey()
 	}
 
-	workcount.AddBatch(len(b.pending))
-	if all, each := verifier.Verify(rand.Reader); !all {
+	verifier := voi.NewBatchVerifierWithCapacity(len(b.pending))
+	for i := range b.pending {
+		s := &b.pending[i]
+		keyVerifier.AddWithOptions(verifier, s.key[:], s.message, s.sig[:], signatureRules)
+	}
+
+	all, each := verifier.Verify(rand.Reader)
+	if !all {
 		for range each { // the library has verified each again
 			workcount.AddBatch(1)
 		}
-		return each
 	}
-	return slices.Repeat([]bool{true}, len(b.pending))
+	return each
 }
 
-func (s *pendingSignature) addWithCachedKey(batch *voi.BatchVerifier) {
-	keyVerifier.AddWithOptions(batch, s.key[:], s.message, s.sig[:], signatureRules)
+// hasRepeatedKeys reports whether at least half of the signatures follow another one of their key, as the records of one
+// request do. Votes have distinct keys, for which the library's expanded ones are faster.
+func (b *SignatureBatch) hasRepeatedKeys() bool {
+	repeated := 0
+	for i := 1; i < len(b.pending); i++ {
+		if b.pending[i].key == b.pending[i-1].key {
+			repeated++
+		}
+	}
+
+	return 2*repeated >= len(b.pending)
 }
 
-// addToLargeBatch uses the cache only to save the decompression of a key. The first byte of a signature is random.
-func (s *pendingSignature) addToLargeBatch(batch *voi.BatchVerifier) {
-	switch expanded := expandedKeys.Get((*curve.CompressedEdwardsY)(&s.key)); {
-	case expanded != nil:
-		batch.AddExpandedWithOptions(expanded, s.message, s.sig[:], signatureRules)
-	case expansions.Load() < keyCacheSize || s.sig[0]%expandedShare == 0:
-		expansions.Add(1)
-		s.addWithCachedKey(batch)
-	default:
-		batch.AddWithOptions(s.key[:], s.message, s.sig[:], signatureRules)
+// verifyByKey lets the library judge each signature if the batch fails.
+func (b *SignatureBatch) verifyByKey() []bool {
+	valid := slices.Repeat([]bool{true}, len(b.pending))
+	if verifyGrouped(b.pending) {
+		return valid
 	}
+
+	for i := range b.pending {
+		s := &b.pending[i]
+		valid[i] = VerifySignature(s.key, s.message, s.sig)
+	}
+	return valid
 }
