@@ -126,11 +126,13 @@ func (s *signers) trackCommit(head chain.DecidedBlock) (err error) {
 
 	// A node that lacks the last block before a full restart fetches it at once. If that began its grace period, then
 	// a chain that gets its first new block 30 seconds later would leave the validators only the other 30.
-	isFromBeforeStart := !s.attendance.HasCommit() && head.Block.Header.Time.Std().Before(s.startedAt)
+	now := s.Clock.Now()
+	start := now.Add(-now.Sub(s.startedAt)) // by the current clock, which may have been set back since
+	isFromBeforeStart := !s.attendance.HasCommit() && head.Block.Header.Time.Std().Before(start)
 	if isFromBeforeStart {
 		s.attendance.Restore(head.Certificate, validators)
 	} else {
-		s.attendance.Commit(head.Certificate, validators, s.Clock.Now())
+		s.attendance.Commit(head.Certificate, validators, now)
 	}
 
 	s.policy.onCommit(head.Block)
