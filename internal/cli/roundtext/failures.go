@@ -10,7 +10,7 @@ import (
 // Failures lists this many of the first and of the last failed rounds, and one line for those between them.
 const firstFailures, lastFailures = 3, 2
 
-// Failures returns a line for each failed round of a committed block. blockRound is the round of its header.
+// Failures returns a line for each failed round of a committed block. blockRound is that of its header or certificate.
 // Both r and draw can be empty. isExplained is false if a line lacks the reason.
 func Failures(blockRound uint32, r message.Rounds, draw message.Draw) (lines []string, isExplained bool) {
 	// A block keeps its round if it is proposed again, so the round that committed it can be a later one.

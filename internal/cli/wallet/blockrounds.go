@@ -50,10 +50,15 @@ func readFailedRounds(cmd *cobra.Command, c *endpoint.Connection, block message.
 	defer cancel()
 
 	rounds, err := c.Rounds(ctx, block.Index)
-	lines, isExplained := roundtext.Failures(block.Round, rounds, message.Draw{})
+	failed := block.Round
+	if len(rounds.Rounds) == 0 {
+		failed = max(failed, readCommitRound(ctx, c, block.Index))
+	}
+
+	lines, isExplained := roundtext.Failures(failed, rounds, message.Draw{})
 	if !isExplained {
 		draw, _ := c.Draw(ctx, block.Index, message.MaxOrder) // without it, the lines say that the names are unknown
-		lines, _ = roundtext.Failures(block.Round, rounds, draw)
+		lines, _ = roundtext.Failures(failed, rounds, draw)
 	}
 
 	for _, line := range lines {
@@ -77,6 +82,16 @@ func readFailedRounds(cmd *cobra.Command, c *endpoint.Connection, block message.
 		rows = append(rows, fmt.Sprintf("votes\tto see what %s saw, run \"%s\"", nodeName(c), roundsCommand(cmd, block.Index)))
 	}
 	return rows
+}
+
+// readCommitRound returns the round of a block's certificate, or 0 after an error. A block that is proposed again keeps
+// the round of its header.
+func readCommitRound(ctx context.Context, c *endpoint.Connection, height uint64) uint32 {
+	block, err := c.Block(ctx, int64(height), client.BlockArgs{Items: new(false), Certified: true})
+	if err != nil || block.Certificate == nil {
+		return 0
+	}
+	return block.Certificate.Round
 }
 
 func isUnknownOperation(err error) bool {
