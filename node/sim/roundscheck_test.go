@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"math"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -40,7 +42,8 @@ func (x *roundsWitness) checkHeight(p *engineProcess, report message.Rounds) {
 	// A run is too short to forget a height.
 	isForgotten := report.State == message.RoundsForgotten
 	isOpen := report.State == message.RoundsInProgress
-	if isForgotten != (report.Height < e.firstHeight) || (isOpen && report.Height <= p.head) {
+	isFalselyFetched := report.State == message.RoundsFetched && !e.offered[report.Height]
+	if isForgotten != (report.Height < e.firstHeight) || (isOpen && report.Height <= p.head) || isFalselyFetched {
 		x.w.fail("%s has run from height %d to %d, and calls height %d %s", p.name, e.firstHeight, p.height(), report.Height, report.State)
 	}
 
@@ -48,17 +51,58 @@ func (x *roundsWitness) checkHeight(p *engineProcess, report message.Rounds) {
 		c := roundCheck{roundsWitness: x, experience: e, process: p, report: &report, Round: round}
 		c.validators = x.w.validatorSet(report.Height)
 
-		if err := cmp.Or(c.checkDraw(), c.checkMessages(), c.checkOwnSteps(), c.checkOutcome()); err != nil {
+		err := cmp.Or(c.checkDraw(), c.checkMessages(), c.checkSums(c.Prevotes), c.checkSums(c.Precommits),
+			c.checkOwnSteps(), c.checkNilReason(), c.checkOutcome())
+		if err != nil {
 			text, _ := json.Marshal(round)
 			x.w.fail("%s reports round %d of height %d wrongly: %v\n%s", p.name, round.Round, report.Height, err, text)
 			return
 		}
 	}
 
-	hasCommitted := slices.ContainsFunc(report.Rounds, func(r message.Round) bool { return r.Outcome == message.RoundCommitted })
-	if report.State == message.RoundsDecided && !hasCommitted {
-		x.w.fail("%s has decided height %d in no round", p.name, report.Height)
+	if err := e.checkListOfRounds(p, &report); err != nil {
+		x.w.fail("%s lists the rounds of height %d wrongly: %v", p.name, report.Height, err)
 	}
+}
+
+// checkListOfRounds checks that no round is lost, and that the outcomes are in their order.
+func (e *experience) checkListOfRounds(p *engineProcess, report *message.Rounds) error {
+	const firstKept, newestKept = 4, 17
+
+	var numbers []uint32
+	var outcomes strings.Builder
+	for _, r := range report.Rounds {
+		numbers = append(numbers, r.Round)
+		outcomes.WriteString(string(r.Outcome[:1]))
+	}
+	if !outcomesByState[report.State].MatchString(outcomes.String()) {
+		return fmt.Errorf("it is %s with the outcomes %s", report.State, &outcomes)
+	}
+
+	count := uint32(0)
+	if len(numbers) > 0 {
+		count = slices.Max(numbers) + 1
+	}
+	for number := range count {
+		if isKept := number < firstKept || number+newestKept >= count; isKept != slices.Contains(numbers, number) {
+			return fmt.Errorf("the rounds are %v", numbers)
+		}
+	}
+
+	// A validator without its disk signs a prevote to skip rounds. A snapshot ends a height without a record.
+	hasVotedLater := len(e.direct(place{report.Height, count, p.key, "prevote"})) > 0
+	if hasVotedLater && !p.diskLost && !(report.State == message.RoundsFetched && count == 0) {
+		return fmt.Errorf("the node has prevoted in round %d", count)
+	}
+	return nil
+}
+
+// outcomesByState has the first letters of failed, inProgress, committed and abandoned.
+var outcomesByState = map[message.RoundsState]*regexp.Regexp{
+	message.RoundsInProgress: regexp.MustCompile(`^(f*i)?$`),
+	message.RoundsDecided:    regexp.MustCompile(`^f*ca*$`),
+	message.RoundsFetched:    regexp.MustCompile(`^(f*c?a*)?$`),
+	message.RoundsForgotten:  regexp.MustCompile(`^$`),
 }
 
 // roundCheck compares one reported round with the experience of its process.
@@ -183,7 +227,7 @@ func (c roundCheck) checkMessage(m reported, hasRival bool) error {
 		return nil // it may not have left the node
 	case !m.isUnverified && !c.signed[m.statement]:
 		return errors.New("was never signed")
-	case m.isRelayed && c.report.Resumed:
+	case !m.isUnverified && c.report.Resumed && m.kind != "precommit":
 		return nil // the disk has the proposal and the prevotes of a lock
 	case len(copies) == 0:
 		return errors.New("has not arrived")
@@ -199,6 +243,89 @@ func (c roundCheck) checkMessage(m reported, hasRival bool) error {
 	return nil
 }
 
+// checkSums counts the reported votes again.
+func (c roundCheck) checkSums(votes message.RoundVotes) error {
+	stakeOf := func(counts func(message.RoundVote) bool) (sum uint64) {
+		for _, v := range c.validators.List() {
+			if slices.ContainsFunc(votes.Votes, func(vote message.RoundVote) bool { return vote.Validator == v.Name && counts(vote) }) {
+				sum += v.Stake
+			}
+		}
+		return sum
+	}
+	stakeUntil := func(block types.Hash, ms float64) uint64 {
+		return stakeOf(func(v message.RoundVote) bool { return v.Block == block && v.AtMs <= ms })
+	}
+
+	never := math.Inf(1)
+	var best uint64
+	for _, v := range votes.Votes {
+		if !v.Block.IsZero() {
+			best = max(best, stakeUntil(v.Block, never))
+		}
+	}
+
+	all := stakeOf(func(message.RoundVote) bool { return true })
+	hasBest := votes.BlockStake == best && (best == 0 || stakeUntil(votes.Block, never) == best)
+	if votes.Stake != all || votes.NilStake != stakeUntil(types.Hash{}, never) || !hasBest {
+		return errors.New("the sums are not those of the votes")
+	}
+
+	winner := types.Hash{}
+	if c.validators.IsQuorum(best) {
+		winner = votes.Block
+	}
+	hasQuorum := c.validators.IsQuorum(stakeUntil(winner, never))
+	if hasQuorum != (votes.QuorumMs != nil) {
+		return fmt.Errorf("a quorum exists: %v", hasQuorum)
+	}
+	if hasQuorum && (!c.validators.IsQuorum(stakeUntil(winner, *votes.QuorumMs)) || c.validators.IsQuorum(stakeUntil(winner, *votes.QuorumMs-0.001))) {
+		return errors.New("the quorum was reached at another time")
+	}
+	return nil
+}
+
+// checkNilReason checks why the node says that it has prevoted nil.
+func (c roundCheck) checkNilReason() error {
+	proposer := c.keyOf(c.Proposer)
+	prevote, hasPrevoted := c.own("prevote")
+
+	var isTrue bool
+	switch c.Prevotes.NilReason {
+	case "":
+		isTrue = !hasPrevoted || !prevote.block.IsZero() || c.process.diskLost
+	case message.NilTimeout:
+		isTrue = len(c.Timeouts) > 0 && c.Timeouts[0].Step == "propose"
+	case message.NilOthers:
+		isTrue = c.stakeOf("prevote", &types.Hash{}, isValid) >= c.report.QuorumStake || c.report.Resumed
+	case message.NilNotConnected:
+		isTrue = !hasPrevoted || c.hasClockMoved || c.wasDisconnected(proposer, prevote.at, prevote.at)
+	case message.NilPassed:
+		isTrue = c.PassMs != nil || c.hasLeft(proposer) || len(c.Unrecorded) > 0
+	case message.NilLocked:
+		isTrue = c.Lock != nil || c.process.diskLost
+	case message.NilInvalidBlock:
+		isTrue = c.Detail != "" || c.hasForged[proposer] || len(c.Proposals) != 1 || len(c.Unrecorded) > 0
+	case message.NilSuspended:
+		isTrue = true // only the node knows when its protection ended
+	}
+
+	if !isTrue {
+		return fmt.Errorf("the prevote is not nil for the reason %q", c.Prevotes.NilReason)
+	}
+	return nil
+}
+
+// hasLeft reports whether a message of a validator from a later round has arrived.
+func (c roundCheck) hasLeft(validator types.PublicKey) bool {
+	for at := range c.arrivals {
+		if at.signer == validator && at.height == c.report.Height && at.round > c.Round.Round {
+			return true
+		}
+	}
+	return false
+}
+
 // own returns the vote that the process has signed.
 func (c roundCheck) own(kind string) (vote arrival, ok bool) {
 	signed := c.direct(c.placeOf(c.process.key, kind))
@@ -211,7 +338,7 @@ func (c roundCheck) own(kind string) (vote arrival, ok bool) {
 func (c roundCheck) checkOwnSteps() error {
 	for _, timeout := range c.Timeouts {
 		isAtLimit := isSameMoment(c.timeOf(timeout.AtMs), c.timeOf(c.StartMs+c.LimitMs))
-		if timeout.Step == "propose" && !isAtLimit && !c.haveClocksMoved {
+		if timeout.Step == "propose" && !isAtLimit && !c.hasClockMoved {
 			return errors.New("the timeout is not at the limit")
 		}
 	}
@@ -267,7 +394,7 @@ func (c roundCheck) checkReason() error {
 	proposals := c.direct(c.placeOf(proposer, "proposal"))
 	prevote, hasPrevoted := c.own("prevote")
 	isSuspended := c.Prevotes.NilReason == message.NilSuspended
-	knowsPrevoteTime := hasPrevoted && !isSuspended && !c.haveClocksMoved
+	knowsPrevoteTime := hasPrevoted && !isSuspended && !c.hasClockMoved
 	isSelf := proposer == c.process.key
 	quorum := c.report.QuorumStake
 
@@ -279,8 +406,7 @@ func (c roundCheck) checkReason() error {
 	var isTrue bool
 	switch c.Reason {
 	case message.RoundNotConnected:
-		isTrue = !isSelf && (c.haveClocksMoved || c.wasDisconnected(proposer, c.timeOf(c.StartMs).Add(-time.Microsecond), c.timeOf(c.EndMs+0.002)) ||
-			c.followsPause())
+		isTrue = !isSelf && (c.hasClockMoved || c.wasDisconnected(proposer, c.timeOf(c.StartMs).Add(-time.Microsecond), c.timeOf(c.EndMs+0.002)))
 	case message.RoundNoProposal:
 		isTrue = len(proposals) == 0 && (isSelf || !knowsPrevoteTime || c.wasConnected(proposer, prevote.at))
 	case message.RoundPassed:
@@ -291,7 +417,7 @@ func (c roundCheck) checkReason() error {
 		isTrue = !knowsPrevoteTime || (prevote.block.IsZero() && c.timeOf(c.Proposals[0].AtMs) <= prevote.at)
 	case message.RoundInvalidBlock:
 		isFaulty := c.w.byzantine(c.w.nodesOf(proposer)[0]) || c.hasForged[proposer]
-		isTrue = isFaulty || (c.haveClocksMoved && strings.Contains(c.Detail, "clock")) || c.Proposals[0].ValidRound != nil
+		isTrue = isFaulty || (strings.Contains(c.Detail, "clock"))
 	case message.RoundTwoProposals:
 		isTrue = len(c.Proposals) == 2 // checkMessages has found both signatures
 	case message.RoundLocked:
@@ -303,18 +429,14 @@ func (c roundCheck) checkReason() error {
 	case message.RoundLateVotes:
 		isTrue = c.stakeOf(c.Step, &votes.Block, isEither) >= quorum || c.report.Resumed
 	case message.RoundMissed:
-		isTrue = !hasPrevoted || isSuspended || len(c.Unrecorded) > 0 || c.process.diskLost
+		hasLeftEarly := (!hasPrevoted || c.process.diskLost) && c.Precommits.Stake < quorum
+		isTrue = c.Skipped || c.report.Resumed || len(c.Unrecorded) > 0 || hasLeftEarly
 	}
 
 	if !isTrue {
 		return fmt.Errorf("the reason %s is false; own prevote: %+v; proposals: %+v", c.Reason, prevote, proposals)
 	}
 	return nil
-}
-
-// followsPause reports whether the round began before StartMs, with the pause between two turns of all participants.
-func (c roundCheck) followsPause() bool {
-	return c.Round.Round > 0 && int(c.Round.Round)%c.draws[c.report.Height].Draw.Len() == 0
 }
 
 // isOfHonestSigner excludes the third and later votes of an equivocator, which the record does not keep.

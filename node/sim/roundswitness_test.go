@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/node/validation"
 )
@@ -16,8 +17,6 @@ type roundsWitness struct {
 	draws     map[uint64]*validation.HeightContext
 	signed    map[statement]bool // with a valid signature, wherever it went
 	hasForged map[types.PublicKey]bool
-
-	haveClocksMoved bool // durations by a node's clock can be wrong from then on
 }
 
 // place is where an honest validator signs one message.
@@ -50,9 +49,12 @@ type linkChange struct {
 
 // experience is what one process has gone through.
 type experience struct {
-	firstHeight uint64
-	arrivals    map[place][]arrival
-	links       map[types.PublicKey][]linkChange
+	firstHeight   uint64
+	skew          time.Duration   // of its clock at the start
+	hasClockMoved bool            // its durations can be wrong from then on
+	offered       map[uint64]bool // the heights that peers' blocks or snapshots may have covered
+	arrivals      map[place][]arrival
+	links         map[types.PublicKey][]linkChange
 	// farAhead has the newest height of each peer's own messages that may have been beyond the node's reach.
 	farAhead map[types.PublicKey]uint64
 }
@@ -70,7 +72,9 @@ func watchRounds(s *Scenario, seen *tally) *Scenario {
 	for i, f := range s.Faults {
 		s.Faults[i].add = func(w *Simulation, n int) {
 			f.add(w, n)
-			x.haveClocksMoved = x.haveClocksMoved || slices.ContainsFunc(w.nodes, func(n *node) bool { return n.skew != 0 })
+			for p, e := range x.processes {
+				e.hasClockMoved = e.hasClockMoved || p.skew != e.skew
+			}
 		}
 	}
 
@@ -100,8 +104,9 @@ func (x *roundsWitness) noteDraw(*types.Block) {
 
 func (x *roundsWitness) onStart(p *engineProcess) {
 	x.processes[p] = &experience{
-		firstHeight: p.data.Store.Head() + 1,
-		arrivals:    map[place][]arrival{}, links: map[types.PublicKey][]linkChange{}, farAhead: map[types.PublicKey]uint64{},
+		firstHeight: p.data.Store.Head() + 1, skew: p.skew,
+		arrivals: map[place][]arrival{}, links: map[types.PublicKey][]linkChange{}, farAhead: map[types.PublicKey]uint64{},
+		offered: map[uint64]bool{},
 	}
 }
 
@@ -120,6 +125,12 @@ func (x *roundsWitness) onBroadcast(p *engineProcess, m rawMessage) {
 
 func (x *roundsWitness) onReceive(p *engineProcess, from types.PublicKey, raw rawMessage) {
 	e := x.processes[p]
+	if raw.kind == p2p.KindBlocksResponse || raw.kind == p2p.KindSnapshotResponse {
+		for height := p.data.Store.Head() + 1; height <= uint64(len(p.w.checker.chain))+1; height++ {
+			e.offered[height] = true
+		}
+	}
+
 	decoded, err := raw.decode()
 	m, isSigned := decoded.(types.SignedMessage)
 	if err != nil || !isSigned {
