@@ -5,6 +5,7 @@ import (
 	"context"
 	"strings"
 
+	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/internal/eventlog"
 	"github.com/posnet/posnet/node/query"
@@ -82,7 +83,13 @@ func (b Backend) Winners(ctx context.Context, height uint64, limit int) ([]messa
 
 // Rounds returns what this node saw of a height from 1 to Head+1; 0 means Head+1.
 func (b *Backend) Rounds(height uint64) message.Rounds {
-	return b.engine.rounds.Report(cmp.Or(height, b.Head()+1), b.engine.consensusStatus.Load())
+	head := b.Head()
+	report := b.engine.rounds.Report(cmp.Or(height, head+1), b.engine.consensusStatus.Load())
+	if report.State == message.RoundsDecided && report.Height > head {
+		report.Step = consensus.StepDecided.String()
+	}
+
+	return report
 }
 
 // Validators implements rpc.Backend. It adds the heights of votes. The receiver is a value, as that of Status.

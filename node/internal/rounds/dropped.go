@@ -23,7 +23,8 @@ func (p position) isBefore(q position) bool {
 // droppedMessages has the furthest position of each peer's own messages for which the record had no place.
 //
 // Suppose that this node is at height 5, and bob's prevote of height 9 arrives. The node catches up, and takes part in
-// height 9. It must not report that bob did not vote there. A peer that claims a far position affects only its own row.
+// height 9. It must not report that bob did not vote there. A peer that claims a far position makes its own
+// messages unknown instead of missing, and the reason of its rounds names it.
 type droppedMessages map[types.PublicKey]position
 
 func (d droppedMessages) add(peer types.PublicKey, at position) {

@@ -32,7 +32,8 @@ type height struct {
 	schedule consensus.ProposerSchedule // nil until the previous height is decided
 	current  *round                     // nil until the first round starts
 
-	start instant // of the first round
+	start     instant    // of the first round
+	startTime types.Time // by the wall clock, which an instant does not follow through a laptop's sleep
 
 	// Of a decided or fetched height:
 	end            instant

@@ -11,8 +11,10 @@ import (
 // facts is all that the node knows of a round: what it reports, and how it ended its own steps.
 type facts struct {
 	*message.Round
+	validators    *types.ValidatorSet
 	quorum, total uint64
 
+	isResumed       bool    // the node has restarted during the height
 	wasDisconnected bool    // the proposer
 	prevote         stepEnd // the end of the wait for the proposal
 	precommit       stepEnd // the end of the wait for prevotes
@@ -83,20 +85,32 @@ func (f facts) explainProposal() (message.RoundReason, bool) {
 }
 
 func (f facts) explainVotes(votes message.RoundVotes, kind types.VoteKind) (message.RoundReason, string) {
-	mayHaveArrived := func(name string) bool {
-		return !slices.ContainsFunc(votes.Votes, func(v message.RoundVote) bool { return v.Validator == name })
-	}
+	unknown := f.unknownStake(votes)
+	mayHaveHadBlock := votes.BlockStake+unknown >= f.quorum
+	mayHaveHadEnough := votes.Stake < f.quorum && votes.Stake+unknown >= f.quorum
 
 	switch {
 	case votes.BlockStake >= f.quorum:
 		return message.RoundLateVotes, kind.String()
 	case votes.NilStake >= f.quorum:
 		return message.RoundSplitVotes, kind.String()
-	case !f.prevote.isReached || slices.ContainsFunc(f.Unrecorded, mayHaveArrived):
+	case !f.prevote.isReached || mayHaveHadBlock || mayHaveHadEnough:
 		return message.RoundMissed, ""
 	case votes.Stake < f.quorum:
 		return message.RoundTooFewVotes, kind.String()
 	default:
 		return message.RoundSplitVotes, kind.String()
 	}
+}
+
+// unknownStake returns the stake of the validators whose votes may have arrived, but were dropped.
+func (f facts) unknownStake(votes message.RoundVotes) (sum uint64) {
+	for _, v := range f.validators.List() {
+		hasVoted := slices.ContainsFunc(votes.Votes, func(vote message.RoundVote) bool { return vote.Validator == v.Name })
+		if !hasVoted && slices.Contains(f.Unrecorded, v.Name) {
+			sum += v.Stake
+		}
+	}
+
+	return sum
 }

@@ -94,6 +94,15 @@ var proposalFailures = map[string]failure{
 		f.vote(types.Precommit, 0, null, "alice", "carol", "dave")
 	}, message.RoundTwoProposals, "", "", 0},
 
+	"a proposer in a later round": {func(f *fixture) {
+		f.vote(types.Prevote, 1, null, "alice")
+		f.fail(0)
+	}, message.RoundNoProposal, "", message.NilPassed, 0},
+
+	"the precommits overtake the wait": {func(f *fixture) {
+		f.vote(types.Precommit, 0, null, "alice", "carol", "dave")
+	}, message.RoundNoProposal, "", "", 0},
+
 	"a node that is behind": {func(f *fixture) {
 		f.vote(types.Prevote, 1, null, "carol", "dave")
 	}, message.RoundMissed, "", "", 0},
@@ -102,6 +111,12 @@ var proposalFailures = map[string]failure{
 var voteFailures = map[string]failure{
 	"split prevotes": {func(f *fixture) {
 		f.vote(types.Prevote, 0, f.propose(0), "alice")
+		f.fail(0)
+	}, message.RoundSplitVotes, "prevote", "", 0},
+
+	"split prevotes, and a liar that claims to be far ahead": {func(f *fixture) {
+		f.Arrived(keyOf("alice"), &types.Vote{Kind: types.Prevote, Height: 1 << 40, Validator: keyOf("alice")}, nil)
+		f.propose(0)
 		f.fail(0)
 	}, message.RoundSplitVotes, "prevote", "", 0},
 
@@ -162,6 +177,24 @@ func TestEachFailureHasItsReason(t *testing.T) {
 				t.Errorf("%s: the log lacks the failure:\n%s", name, &f.log)
 			}
 		}
+	}
+}
+
+func TestProposerConnectsDuringThePause(t *testing.T) {
+	f := newFixture(t)
+	f.offline = []string{"alice"}
+	for round := range uint32(f.Len()) {
+		f.vote(types.Prevote, round, null, "alice")
+		f.fail(round)
+	}
+
+	f.offline = nil
+	f.timeOut(consensus.ScheduleRestartTimer)
+	f.timeOut(consensus.ProposeTimer)
+	f.fail(3)
+
+	if r := f.round(1, 3); r.Reason != message.RoundNoProposal {
+		t.Errorf("got %+v", r)
 	}
 }
 

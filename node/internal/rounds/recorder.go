@@ -87,7 +87,8 @@ func (r *Recorder) Observe(event consensus.Event, transitions []transition.Trans
 	lines.write(r.config.Logger)
 
 	for _, stored := range begin.Restored { // they have a place now that the core is in their round
-		r.Verified(r.config.Self, stored, begin.Validators)
+		_, signer, _ := stored.Signed()
+		r.Verified(signer, stored, begin.Validators)
 	}
 }
 
@@ -106,8 +107,7 @@ func (r *Recorder) apply(h *height, t transition.Transition, lines *debugLines) 
 	switch t.Kind {
 	case transition.Prevoted:
 		if !target.prevote.isMade {
-			isDisconnected := t.Cause == transition.Disconnected || !r.isConnected(target.slot.Proposer)
-			target.wasDisconnected = target.wasDisconnected || isDisconnected
+			r.endWait(target, t.Cause == transition.Disconnected)
 		}
 		target.prevote.make(t.Cause, now)
 	case transition.Precommitted:
@@ -132,8 +132,13 @@ func (c *choice) make(cause transition.Cause, now instant) {
 
 func (r *Recorder) startRound(h *height, t transition.Transition, now instant, lines *debugLines) {
 	previous := h.current
-	if previous != nil {
+	if previous == nil {
+		h.startTime = types.TimeOf(r.config.Clock.Now())
+	} else {
 		previous.end = now
+		if !previous.prevote.isMade {
+			r.endWait(previous, false)
+		}
 	}
 
 	next := h.reach(t.Round, now, r.dropped)
@@ -146,6 +151,11 @@ func (r *Recorder) startRound(h *height, t transition.Transition, now instant, l
 	if r.isDebugging() {
 		lines.addRoundStart(r.viewOf(h, now), previous)
 	}
+}
+
+// endWait notes whether the proposer is connected when the node stops waiting for it.
+func (r *Recorder) endWait(target *round, isKnownDown bool) {
+	target.wasDisconnected = target.wasDisconnected || isKnownDown || !r.isConnected(target.slot.Proposer)
 }
 
 func (r *Recorder) isConnected(validator types.PublicKey) bool {
@@ -170,6 +180,7 @@ func (r *Recorder) AwaitProposal(timer consensus.Timer, limit time.Duration) {
 	target.limit = limit
 	if target == h.current && !target.prevote.isMade { // else the step that set the timer has also ended the wait
 		target.start = r.now()
+		target.wasDisconnected = !r.isConnected(target.slot.Proposer)
 	}
 }
 
@@ -221,6 +232,12 @@ func (r *Recorder) skipTo(number uint64) {
 }
 
 func (r *Recorder) close(h *height, state message.RoundsState, c *types.Certificate) {
+	if h.current == nil {
+		h.startTime = types.TimeOf(r.config.Clock.Now())
+	} else if !h.current.prevote.isMade {
+		r.endWait(h.current, false)
+	}
+
 	h.close(state, c, r.now(), r.dropped)
 	r.history.add(h)
 	r.setClosed(h.number)

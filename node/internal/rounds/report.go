@@ -46,7 +46,7 @@ func (r *Recorder) Report(number uint64, core *consensus.Status) message.Rounds 
 		out.Rounds = append(out.Rounds, v.report(each))
 	}
 	if len(out.Rounds) > 0 {
-		out.Start = message.Timestamp(types.TimeOf(r.origin.Add(v.start)))
+		out.Start = message.Timestamp(v.startTime)
 		out.DurationMs = v.since(v.end)
 	}
 
@@ -144,8 +144,14 @@ func (v *view) report(r *round) message.Round {
 // conclude sets the outcome of a round whose facts are complete.
 func (v *view) conclude(r *round, out *message.Round) {
 	f := facts{
-		Round: out, quorum: quorum.Needed(v.validators.Total()), total: v.validators.Total(),
-		wasDisconnected: r.wasDisconnected, prevote: v.stepEnd(r.prevote), precommit: v.stepEnd(r.precommit),
+		Round: out, validators: v.validators, quorum: quorum.Needed(v.validators.Total()), total: v.validators.Total(),
+		isResumed: v.isResumed, wasDisconnected: r.wasDisconnected, prevote: v.stepEnd(r.prevote), precommit: v.stepEnd(r.precommit),
+	}
+
+	// A quorum of precommits can end a round in which this node still waits for the proposal, or checks it.
+	isOvertaken := r.isEntered && !v.isResumed && !r.prevote.isMade && out.Precommits.Stake >= f.quorum
+	if isOvertaken {
+		f.prevote = stepEnd{isReached: true, atMs: out.EndMs, cause: transition.NoQuorumLeft}
 	}
 
 	switch {

@@ -2,12 +2,16 @@ package rounds
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/internal/transition"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
+
+// maxNames keeps a sentence short.
+const maxNames = 3
 
 // describeFailure puts the reason of a failed round into words.
 func (f facts) describeFailure() string {
@@ -44,7 +48,7 @@ func (f facts) describeFailure() string {
 	case message.RoundLocked:
 		return f.Proposer + " proposed, but this node was locked on another block"
 	case message.RoundMissed:
-		return drawn + ", but this node was behind, and missed the round or a part of it"
+		return drawn + ", but " + f.describeMissed()
 	default:
 		return drawn + ", but " + f.describeVotes()
 	}
@@ -67,19 +71,43 @@ func (f facts) describeDrawBut(deed string) string {
 
 func (f facts) proposalDelay() string { return formatMs(f.Proposals[0].AtMs - f.StartMs) }
 
-// describeWaitEnd says for how long this node has waited. The last node to time out sees the others give up first.
+// describeWaitEnd says for how long this node has waited.
 func (f facts) describeWaitEnd() string {
 	if f.prevote.cause == transition.Timeout {
 		return "within " + formatMs(f.LimitMs)
 	}
-	return fmt.Sprintf("before the others gave up, after %s", formatMs(f.prevote.atMs-f.StartMs))
+	return "before " + f.describeEarlyEnd()
 }
 
 func (f facts) describeLimit() string {
 	if f.Proposals[0].AtMs-f.StartMs > f.LimitMs {
 		return "the limit is " + formatMs(f.LimitMs)
 	}
-	return "the others had given up after " + formatMs(f.prevote.atMs-f.StartMs)
+	return f.describeEarlyEnd()
+}
+
+// describeEarlyEnd says why this node did not wait for its timeout. The last node to time out sees the others give up first.
+func (f facts) describeEarlyEnd() string {
+	event := "the others gave up"
+	if f.prevote.cause == transition.Passed {
+		event = f.Proposer + " left the round"
+	}
+	return fmt.Sprintf("%s, after %s", event, formatMs(f.prevote.atMs-f.StartMs))
+}
+
+func (f facts) describeMissed() string {
+	switch {
+	case f.prevote.isReached:
+		names := strings.Join(f.Unrecorded[:min(len(f.Unrecorded), maxNames)], ", ")
+		if len(f.Unrecorded) > maxNames {
+			names += " and others"
+		}
+		return "this node dropped messages of " + names + " that were far ahead of it, and so does not know the reason"
+	case f.isResumed:
+		return "this node restarted, and missed the round or a part of it"
+	default:
+		return "this node was behind, and missed the round or a part of it"
+	}
 }
 
 func (f facts) describeVotes() string {

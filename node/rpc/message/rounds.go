@@ -11,9 +11,11 @@ type Rounds struct {
 	Height uint64      `json:"height"`
 	Node   string      `json:"node"` // the name of this node
 	State  RoundsState `json:"state"`
-	// Step is what this node waits for, as in Status. Only a height in progress has it.
+	// Step is what this node waits for, as in Status. Only the height above the head has it. It is "decided"
+	// while the node lacks the decided block, or the space to store it.
 	Step string `json:"step,omitempty"`
-	// Resumed is set if this node restarted during the height. It has forgotten what arrived before.
+	// Resumed is set if this node restarted during the height. It has forgotten what arrived before, except for its own
+	// votes and those that justify its lock. These have the time of the restart.
 	Resumed bool `json:"resumed,omitempty"`
 
 	Start      Timestamp `json:"start,omitzero"` // when this node began the first round; absent without rounds
@@ -85,7 +87,7 @@ const (
 	RoundInProgress RoundOutcome = "inProgress"
 	RoundCommitted  RoundOutcome = "committed"
 	RoundFailed     RoundOutcome = "failed"
-	RoundAbandoned  RoundOutcome = "abandoned" // late precommits decided an earlier round
+	RoundAbandoned  RoundOutcome = "abandoned" // an earlier round had decided the height already
 )
 
 // RoundReason says why a round failed. Later releases can add reasons: show Round.Message for an unknown one.
@@ -104,7 +106,7 @@ const (
 	RoundTooFewVotes  RoundReason = "tooFewVotes"  // the votes of Round.Step are no quorum, even together
 	RoundSplitVotes   RoundReason = "splitVotes"   // they are, but not those for one block
 	RoundLateVotes    RoundReason = "lateVotes"    // those for a block are, but this node had stopped waiting
-	RoundMissed       RoundReason = "missed"       // this node was behind, and saw too little to know
+	RoundMissed       RoundReason = "missed"       // this node saw too little to know, because it was behind or restarted
 )
 
 // RoundLock is the block that a validator has precommitted last. It prevotes no other one without a newer quorum.

@@ -768,9 +768,11 @@ export interface Responses {
     /** the name of this node */
     node: string;
     state: string;
-    /** Step is what this node waits for, as in Status. Only a height in progress has it. */
+    /** Step is what this node waits for, as in Status. Only the height above the head has it. It is "decided"
+     * while the node lacks the decided block, or the space to store it. */
     step?: string;
-    /** Resumed is set if this node restarted during the height. It has forgotten what arrived before. */
+    /** Resumed is set if this node restarted during the height. It has forgotten what arrived before, except for its own
+     * votes and those that justify its lock. These have the time of the restart. */
     resumed?: boolean;
     /** when this node began the first round; absent without rounds */
     start?: string;
