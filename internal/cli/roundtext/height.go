@@ -74,7 +74,7 @@ func (h *height) summary() string {
 		return fmt.Sprintf("block %d is next, but %s has not begun a round for it", h.Height, h.node)
 	case h.State == message.RoundsInProgress:
 		return fmt.Sprintf("block %d is in progress, with %s so far, as %s sees it", h.Height, effort, h.node)
-	case h.State == message.RoundsDecided && h.Step != "":
+	case h.State == message.RoundsDecided && h.Step == "decided":
 		return fmt.Sprintf("block %d is decided after %s, but %s still lacks it, or the space to store it", h.Height, effort, h.node)
 	case h.State == message.RoundsDecided:
 		return fmt.Sprintf("block %d took %s, as %s saw it", h.Height, effort, h.node)

@@ -106,6 +106,11 @@ func TestIncompleteRecordSaysSo(t *testing.T) {
 			t.Errorf("the state %s looks decided:\n%s", state, text)
 		}
 	}
+
+	r.State, r.Step = message.RoundsDecided, "decided"
+	if text := Format(r); strings.Contains(text, "took") {
+		t.Errorf("a block that the node lacks looks stored:\n%s", text)
+	}
 }
 
 func TestTextFitsATerminal(t *testing.T) {
