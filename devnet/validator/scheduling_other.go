@@ -2,5 +2,5 @@
 
 package validator
 
-// withBatchScheduling only calls start: the settings exist on Linux.
-func withBatchScheduling(start func() error) error { return start() }
+// apply only calls start: the settings exist on Linux.
+func (scheduling) apply(start func() error) error { return start() }

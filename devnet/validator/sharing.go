@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"runtime"
+	"time"
 
 	"github.com/posnet/posnet/devnet/state"
 	"github.com/posnet/posnet/node/config"
@@ -11,6 +12,19 @@ import (
 
 // crowdedNodesPerCore is where batch scheduling begins. With fewer nodes, its delays would slow down blocks.
 const crowdedNodesPerCore = 8
+
+// A timer may be late by its slack. Without any, the monitor thread of each Go runtime wakes up every 70 µs, which
+// takes a tenth of the processor time with four nodes, and a sixth with fifty.
+const (
+	sharedTimerSlack  = time.Millisecond
+	crowdedTimerSlack = 4 * time.Millisecond
+)
+
+// scheduling is how the kernel runs the processes of a network.
+type scheduling struct {
+	timerSlack time.Duration
+	isBatch    bool // it switches less often between them
+}
 
 // hostShare describes how the nodes of a network share this host.
 type hostShare struct{ nodes, cores int }
@@ -36,8 +50,20 @@ func (s hostShare) start(cmd *exec.Cmd, start func() error) error {
 		cmd.Env = append(cmd.Environ(), "GOMAXPROCS=1")
 	}
 
-	if s.nodes >= crowdedNodesPerCore*s.cores {
-		return withBatchScheduling(start)
+	if tuning, isNeeded := s.scheduling(); isNeeded {
+		return tuning.apply(start)
 	}
 	return start()
+}
+
+// scheduling returns false if each node can have a core of its own.
+func (s hostShare) scheduling() (tuning scheduling, isNeeded bool) {
+	switch {
+	case s.nodes >= crowdedNodesPerCore*s.cores:
+		return scheduling{timerSlack: crowdedTimerSlack, isBatch: true}, true
+	case s.nodes > s.cores:
+		return scheduling{timerSlack: sharedTimerSlack}, true
+	default:
+		return scheduling{}, false
+	}
 }
