@@ -17,6 +17,7 @@ import (
 	"syscall"
 
 	"github.com/posnet/posnet/devnet/state"
+	"github.com/posnet/posnet/internal/basics/heapfloor"
 	"github.com/posnet/posnet/internal/basics/oserror"
 	"github.com/posnet/posnet/node"
 )
@@ -130,6 +131,7 @@ func (h *nodeHost) runNode(ctx context.Context) (exitCode int, err error) {
 		cancel()
 	}()
 
+	go heapfloor.Run(ctx, n.Backend().CommittedRecords)
 	return exitFailed, n.Wait(ctx)
 }
 

@@ -114,6 +114,14 @@ func (b *Backend) Events(_ context.Context, q message.EventQuery) (message.Event
 	return b.engine.events.Query(eventlog.Head{Height: head.Height, Staking: head.Staking}, q)
 }
 
+// CommittedRecords returns Status.Totals.Records, without the cost of a status.
+func (b *Backend) CommittedRecords() uint64 {
+	view := b.engine.chain.View()
+	defer view.Close()
+
+	return view.Head().Records
+}
+
 // Busy implements rpc.Backend.
 func (b *Backend) Busy() error {
 	return cmp.Or(b.engine.pruner.Space.CheckRecords(), b.engine.admission.Busy())
