@@ -81,6 +81,7 @@ var commandRows = map[string]commandRow{
 	"help":       {access: selectsNone},
 	"init":       {access: selectsNone},
 	"manual":     {access: selectsNone},
+	"node":       {access: selectsNone},
 	"key":        {access: selectsNone},
 	"lab":        {access: selectsNone},
 	"test":       {access: selectsNone},
