@@ -27,6 +27,13 @@ func withRule(rule string) specEdit {
 	return func(s *v1alpha1.PosNetworkSpec) { s.Builder.When = rule }
 }
 
+// withReplicas adds validators with a stake of 10 each.
+func withReplicas(count int32) specEdit {
+	return func(s *v1alpha1.PosNetworkSpec) {
+		s.Validators = append(s.Validators, v1alpha1.Validator{Name: "val", Stake: 10, Replicas: &count})
+	}
+}
+
 // openSample starts a sample, and shows the page of its first node on a desktop.
 func openSample(t *testing.T, name string, edits ...specEdit) (*tab, *inprocess.Network) {
 	t.Helper()

@@ -1,4 +1,4 @@
-// A bar with a line at its expected length, and optionally a bracket for the confidence interval.
+// A bar with a line at its expected length, and optionally a bracket for the range of luck.
 import { html } from "./ui.js";
 
 /** @param {{ color: string, scale: number, value: number, expected: number, low?: number, high?: number }} props */
@@ -10,7 +10,7 @@ export function Bar({ color, scale, value, expected, low = 0, high }) {
     <svg width="100%" aria-hidden="true" class=${color}>
       <rect class="track" y="40%" width="100%" height="40%" rx="5" />
       <rect y="40%" width=${x(value)} height="40%" rx="5" />
-      ${high && html`
+      ${high !== undefined && html`
         <g class="interval">
           <line x1=${x(low)} x2=${x(high)} y1="18%" y2="18%" />
           ${[low, high].map((end) => html`<line x1=${x(end)} x2=${x(end)} y1="15%" y2="32%" />`)}

@@ -54,12 +54,15 @@ export function Quorum({ children }) {
   const segments = list.map((v) => ({ key: v.key, name: v.name, weight: v.effectiveStake, off: !counts(v) }));
   const punished = allValidators.value.filter((v) => isPunished(v) && !list.some((x) => x.key === v.key));
 
+  // A projector clips the list, so those who need attention come first.
+  const voters = [...list.filter((v) => !counts(v)), ...punished, ...online];
+
   return html`
     <${Card} title=${t("quorum")}>
       <${StakeBar} segments=${segments} mark=${{ at: twoThirds(total), label: t("twoThirds") }} />
       <p>${quorumText(stake, total)} ${t(outlook)}</p>
       ${children ?? html`
-        <ul class="voters">${[...list, ...punished].map((v) => html`<${Voter} key=${v.key} v=${v} />`)}</ul>`}
+        <ul class="voters">${voters.map((v) => html`<${Voter} key=${v.key} v=${v} />`)}</ul>`}
     <//>`;
 }
 

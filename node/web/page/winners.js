@@ -2,6 +2,7 @@
 import { Bar } from "./bar.js";
 import { ClassResult } from "./guestwins.js";
 import { fairness, validators } from "./live.js";
+import { rangeOfLuck } from "./luck.js";
 import { PenaltyTag } from "./quorum.js";
 import { number, percent, t } from "./text.js";
 import { Card, Chart, Verdict, Who, allValidators, byName, colorOf, html, sum } from "./ui.js";
@@ -34,7 +35,7 @@ function Chances() {
     <//>`;
 }
 
-/** Bars, intervals and verdict all count who was drawn first. An offline validator is drawn, but wins no block. */
+/** Bars, ranges and verdict all count who was drawn first. An offline validator is drawn, but wins no block. */
 export function Winners() {
   const f = fairness.value;
   if (!f?.draws) return html`<${Chances} />`;
@@ -45,10 +46,13 @@ export function Winners() {
     .sort((a, b) => b.expected - a.expected || byName(a, b));
   if (f.guests) list.unshift({ ...f.others, name: t("allGuests") });
 
-  const scale = Math.max(...list.map((p) => Math.max(p.high, p.expected)));
+  // The low and high of the node surround the result, so no bar could leave them.
+  for (const p of list) Object.assign(p, rangeOfLuck(p, f.confidence));
+
+  const scale = Math.max(...list.map((p) => Math.max(p.high, p.expected, p.observed)));
   const head = ["participant", "drawnFirst", "expected", "interval", "won", "missed"].map((key) => t(key));
   const rows = () => list.map((p) => [
-    p.name, number(p.observed), number(p.expected, 1), `${number(p.low, 1)} – ${number(p.high, 1)}`,
+    p.name, number(p.observed), number(p.expected, 1), `${number(p.low)} – ${number(p.high)}`,
     number(p.won), number(p.missed),
   ]);
 
