@@ -4,6 +4,7 @@ import { blocks, historyId, start, status } from "./live.js";
 import { language, languages, t } from "./text.js";
 import { html } from "./ui.js";
 import { Banners, EventsView } from "./feed.js";
+import { keepFocus } from "./focus.js";
 import { Home } from "./home.js";
 import { Join } from "./join.js";
 import { RetryNotice } from "./notice.js";
@@ -102,4 +103,5 @@ effect(() => {
   document.body.classList.toggle("live", path.value[0] === "");
 });
 render(html`<${Page} />`, document.body);
+keepFocus();
 start();

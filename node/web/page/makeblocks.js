@@ -92,14 +92,17 @@ function stop() {
 node.subscribe((client) => client || stop());
 historyId.subscribe(() => (failure.value = ""));
 
-/** @param {{ plan: Plan | null }} props */
+/**
+ * The first block moves the button to another card. Its id takes the focus along.
+ * @param {{ plan: Plan | null }} props
+ */
 export function MakeBlocks({ plan }) {
   if (making.value) {
     const made = Math.min(head.value - making.value.from, blocksPerClick);
 
     return html`
       <div class="maker">
-        <button type="button" class="button" onClick=${stop}>${t("stopBlocks")}</button>
+        <button type="button" id="maker" class="button" onClick=${stop}>${t("stopBlocks")}</button>
         <small>${t("blocksMade", { value: made, total: blocksPerClick })}</small>
       </div>`;
   }
@@ -108,7 +111,7 @@ export function MakeBlocks({ plan }) {
   const values = { n: plan.records * blocksPerClick, name: plan.payer };
   return html`
     <div class="maker">
-      <button type="button" class="button accent" disabled=${stale.value} onClick=${() => makeBlocks(plan)}>
+      <button type="button" id="maker" class="button accent" disabled=${stale.value} onClick=${() => makeBlocks(plan)}>
         ${t("makeBlocks", { n: blocksPerClick })}
       </button>
       <small>${t(plan.payer === "faucet" ? "paidByFaucet" : "paidByAccount", values)}</small>

@@ -29,14 +29,9 @@ function Joined() {
 export function ResizeButton({ isLarge, onClick }) {
   const label = t(isLarge ? "shrinkCode" : "enlargeCode");
 
-  // The other layout has a button of its own, so the focus would be lost.
-  const resize = () => {
-    onClick();
-    setTimeout(() => document.getElementById("resize")?.focus());
-  };
-
+  // The id passes the focus to the button of the other layout.
   return html`
-    <button type="button" id="resize" class="button" title=${label} aria-label=${label} onClick=${resize}>
+    <button type="button" id="resize" class="button" title=${label} aria-label=${label} onClick=${onClick}>
       ${isLarge ? "−" : "+"}
     </button>`;
 }
