@@ -16,7 +16,7 @@ import (
 
 // maxCompressedBytes is the size of the whole page, both languages included: a phone loads it
 // within a second over a slow connection.
-const maxCompressedBytes = 110_000
+const maxCompressedBytes = 120_000
 
 func TestSize(t *testing.T) {
 	total := 0
@@ -108,7 +108,7 @@ func TestLanguages(t *testing.T) {
 			t.Errorf("the page uses the text %q, which en.json lacks", m[1])
 		}
 	}
-	family := regexp.MustCompile(`^(op|progress|event|flag|field|type|state|fault|halt)\.`) // their keys are composed
+	family := regexp.MustCompile(`^(op|progress|event|flag|field|type|state|fault|halt|round|nil)\.`) // their keys are composed
 	for _, key := range slices.Sorted(maps.Keys(texts["en"])) {
 		if !family.MatchString(key) && !bytes.Contains(code, []byte(`"`+key+`"`)) {
 			t.Errorf("the page does not use the text %q", key)

@@ -237,11 +237,11 @@ func TestListsArePaged(t *testing.T) {
 	p.awaitText(`Latest records.*1,200.*1,199`)
 
 	p.visit("block/3")
-	p.awaitText(`Who signed it\?.*alice\s+100%\s+yes.*1–25 of 1,200.*\s25\s*$`)
+	p.awaitText(`Who signed it\?.*alice\s+100%\s+yes.*1–25 of 1,200.*\s25\s+How did`)
 	p.click("›")
-	p.awaitText(`26–50 of 1,200.*\s26\s.*\s50\s*$`)
+	p.awaitText(`26–50 of 1,200.*\s26\s.*\s50\s+How did`)
 	p.visit("block/3/999")
-	p.awaitText(`1,176–1,200 of 1,200.*1,176.*1,200\s*$`)
+	p.awaitText(`1,176–1,200 of 1,200.*1,176.*1,200\s+How did`)
 
 	p.visit("account/%s", testchain.Account("ben"))
 	p.awaitText(`−1,200.*−1,176`)

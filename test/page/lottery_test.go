@@ -7,6 +7,7 @@ import (
 	"gonum.org/v1/gonum/stat/distuv"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/test/await"
 )
 
@@ -84,7 +85,7 @@ func TestDrawHasOneWinner(t *testing.T) {
 	p, n := openSample(t, "dev")
 	n.Nodes[1].Stop()
 
-	p.visit("draw/%d", mintUntilRoundFails(t, n, "bob"))
+	p.visit("draw/%d", mintUntilRoundFails(t, n, "bob", message.RoundNotConnected, func() {}))
 	p.awaitText(`Why did (alice|carol|dave) win.*What if.*the same seed draws.*bob`)
 	p.assertNoText(`bob wins`)
 }

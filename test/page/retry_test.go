@@ -49,6 +49,7 @@ func chainForAllViews() (*testchain.Chain, []loadedView) {
 		{"blocks", "Why"},
 		{"block/1", "Signed by.*delegates to alice"},
 		{"draw/9", "Recomputed in your browser"},
+		{"rounds/8", "has forgotten the rounds"},
 		{"change/1", "Everything fits"},
 		{"record/" + transfer.ID().String(), "Download proof"},
 		{"account/" + anna, "Earned.*History.*delegates to alice"},

@@ -17,6 +17,7 @@ import { ChangeBlock } from "./change.js";
 import { Draw } from "./draw.js";
 import { Pool } from "./pool.js";
 import { RecordView } from "./record.js";
+import { RoundsView } from "./rounds.js";
 import { Search, SearchBox } from "./search.js";
 import { Jail, Slash } from "./slash.js";
 import { ValidatorView } from "./validator.js";
@@ -29,13 +30,13 @@ export const knownBlocks = blocks;
 const views = {
   "": Home, blocks: Blocks, draw: Draw, block: Block, record: RecordView, account: AccountView, guest: AccountView,
   pool: Pool, validators: Validators, validator: ValidatorView, slash: Slash, jail: Jail, search: Search,
-  join: Join, wallet: Wallet, api: Api, change: ChangeBlock, events: EventsView,
+  join: Join, wallet: Wallet, api: Api, change: ChangeBlock, events: EventsView, rounds: RoundsView,
 };
 const tabs = {
   "": "live", blocks: "blocks", pool: "pool", validators: "validators", join: "join", wallet: "wallet", api: "api",
 };
 const tabOf = {
-  draw: "blocks", block: "blocks", record: "blocks", account: "blocks", guest: "blocks", change: "blocks",
+  draw: "blocks", block: "blocks", record: "blocks", account: "blocks", guest: "blocks", change: "blocks", rounds: "blocks",
   validator: "validators", slash: "validators", jail: "validators", events: "validators",
 };
 
@@ -43,7 +44,8 @@ function readPath() {
   try {
     const parts = location.hash.replace(/^#\/?/, "").split("/").map(decodeURIComponent);
     const [view, id] = parts;
-    if (["block", "draw", "change"].includes(view) && !/^\d+$/.test(id)) return ["search", id]; // a hash, for example
+    const needsHeight = ["block", "draw", "change"].includes(view) || (view === "rounds" && id);
+    if (needsHeight && !/^\d+$/.test(id)) return ["search", id]; // a hash, for example
 
     return Object.hasOwn(views, view) ? parts : [""];
   } catch {

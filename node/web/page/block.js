@@ -1,7 +1,8 @@
-// One block: its verified header, its signers and its records.
+// One block: its verified header, its signers, its records and its rounds.
 import { Facts, Heading, Neighbors, Pager, blockLink, dateAndTime, offsetOf, pageSize } from "./layout.js";
 import { status } from "./live.js";
 import { RecordTable } from "./records.js";
+import { RoundsCard } from "./rounds.js";
 import { number, percent, t } from "./text.js";
 import { Card, Hash, Participant, Pending, StakeBar, Table, Verdict, html, twoThirds, useNode } from "./ui.js";
 
@@ -15,9 +16,11 @@ const firstCounted = () => (status.value?.params.staking ? 1 : 0);
  * Returns the round and the number of records, for a heading.
  * @param {VerifiedBlock["header"]} header
  */
-export function blockFacts({ round, records }) {
+export function blockFacts({ height, round, records }) {
   const n = records - firstCounted();
-  return [t("round", { round: number(round) }), t(n === 1 ? "oneRecord" : "nRecords", { n: number(n) })];
+  const link = html`<a href="#/rounds/${height}">${t("round", { round: number(round) })}</a>`;
+
+  return [link, t(n === 1 ? "oneRecord" : "nRecords", { n: number(n) })];
 }
 
 /** @param {{id: string, page?: string}} props */
@@ -31,7 +34,8 @@ export function Block({ id, page }) {
     <//>
     ${!data ? html`<${Pending} error=${error} />` : html`
       <div class="columns"><${Details} ...${data} /><${Signers} ...${data} /></div>
-      <${Records} height=${height} total=${data.header.records - firstCounted()} page=${page} />`}`;
+      <${Records} height=${height} total=${data.header.records - firstCounted()} page=${page} />
+      <${RoundsCard} height=${height} />`}`;
 }
 
 /** @param {VerifiedBlock} props */

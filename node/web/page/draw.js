@@ -2,11 +2,14 @@
 import { SkippedSets, blockFacts } from "./block.js";
 import { Heading, Neighbors, blockLink } from "./layout.js";
 import { guestName } from "./names.js";
+import { useRounds } from "./rounds.js";
+import { RoundSentence, heightSummary } from "./roundtext.js";
 import { clean, number, percent, t } from "./text.js";
 import { Card, Chart, Copy, Participant, Pending, StakeBar, Verdict, Who, html, useNode } from "./ui.js";
 import { WhatIf } from "./whatif.js";
 
 /** @import { Client } from "./client.js" */
+/** @import { Rounds } from "./roundtext.js" */
 /** @typedef {Awaited<ReturnType<Client["verifyDraw"]>>} VerifiedDraw */
 /** @typedef {VerifiedDraw["order"][number]} Place */
 /** @typedef {Record<string, string>} Names by key */
@@ -15,6 +18,7 @@ import { WhatIf } from "./whatif.js";
 export function Draw({ id }) {
   const height = Number(id);
   const { data, error } = useNode((client) => client.verifyDraw(height));
+  const { data: seen } = useRounds(height);
   const neighbors = html`<${Neighbors} view="draw" height=${height} />`;
 
   if (!data) {
@@ -38,7 +42,7 @@ export function Draw({ id }) {
     <${Card}>
       ${order.slice(0, -1).map((place) => html`
         <div class="earlier">
-          <p>${t("earlierRound", { round: number(place.round), name: names[place.key] })}</p>
+          <${EarlierRound} seen=${seen} round=${place.round} name=${names[place.key]} />
           <${Places} place=${place} names=${names} />
         </div>`)}
       <${Places} place=${last} names=${names} />
@@ -46,7 +50,23 @@ export function Draw({ id }) {
       ${data.skippedSets && html`<${SkippedSets} />`}
       ${hasGuests && html`<p class="verdict caution"><span aria-hidden="true">!</span> ${t("guestWeights")}</p>`}
     <//>
+    <${Agreement} seen=${seen} height=${height} />
     <${WhatIf} ...${data} names=${names} />`;
+}
+
+/** @param {{seen?: Rounds, round: number, name: string}} props */
+function EarlierRound({ seen, round, name }) {
+  const failed = seen?.rounds.find((r) => r.round === round && r.outcome === "failed");
+  if (!seen || !failed) return html`<p>${t("earlierRound", { round: number(round), name })}</p>`;
+
+  const source = t("roundAsSeen", { round: number(round), node: clean(seen.node) });
+  return html`<p>${source} <b><${RoundSentence} seen=${seen} round=${failed} /></b></p>`;
+}
+
+/** @param {{seen?: Rounds, height: number}} props */
+function Agreement({ seen, height }) {
+  const link = html`<a class="button" href="#/rounds/${height}">${t("showVotes")}</a>`;
+  return html`<${Card} title=${t("howAgreed")} lead=${seen && heightSummary(seen)} action=${link} kind="brief" />`;
 }
 
 /**

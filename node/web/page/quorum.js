@@ -1,6 +1,7 @@
 // Whether enough stake is online for a block.
 import { isQuorum } from "./client.js";
-import { head, staking, stale, status, validators } from "./live.js";
+import { head, isHalted, staking, stale, status, validators } from "./live.js";
+import { MissingVotes } from "./rounds.js";
 import { number, t } from "./text.js";
 import { quorumText } from "./timeline.js";
 import { Card, StakeBar, Who, allValidators, byName, html, twoThirds } from "./ui.js";
@@ -61,6 +62,7 @@ export function Quorum({ children }) {
     <${Card} title=${t("quorum")}>
       <${StakeBar} segments=${segments} mark=${{ at: twoThirds(total), label: t("twoThirds") }} />
       <p>${quorumText(stake, total)} ${t(outlook)}</p>
+      ${isHalted.value && html`<${MissingVotes} />`}
       ${children ?? html`
         <ul class="voters">${voters.map((v) => html`<${Voter} key=${v.key} v=${v} />`)}</ul>`}
     <//>`;

@@ -13,15 +13,18 @@ const shownBlocks = 24;
 const releaseDelay = 300;
 
 /** @param {{block: Winner, isOwn: boolean, isNewest: boolean}} props */
-function StripLink({ block: { height, key, guest, validator }, isOwn, isNewest }) {
+function StripLink({ block: { height, key, guest, validator, round, commitRound = 0 }, isOwn, isNewest }) {
   const name = guest ? guestName(key) : validator;
-  const label = t("wonBy", { height: number(height), name });
+  const rounds = Math.max(round, commitRound) + 1;
+  const winner = t("wonBy", { height: number(height), name });
+  const label = rounds > 1 ? `${winner}${t("comma")}${t("nRounds", { n: number(rounds) })}` : winner;
+
   const [animal, digits] = name.split(" ");
   const mark = isOwn ? "★" : guest ? digits : initials(name);
 
   return html`
     <a href="#/draw/${height}" class=${isOwn ? "own" : colorOf(key)} title=${label} tabindex=${isNewest ? 0 : -1}
-      aria-label=${guest ? label : `${mark}: ${label}`}>
+      aria-label=${guest ? label : `${mark}: ${label}`} data-rounds=${rounds > 1 ? rounds : undefined}>
       ${guest && html`<small>${animal} </small>`}${mark}
     </a>`;
 }

@@ -22,7 +22,7 @@ window.findOverlaps = () => {
     .filter((node) => node.nodeType === Node.TEXT_NODE && node.data.trim())
     .flatMap((text) => boxesOf(text).map((box) => ({ name: text.data, element: text.parentElement, box })));
 
-  return [...document.querySelectorAll(".plot, .stakes, .won, .strip, .guests")].flatMap((chart) => {
+  return [...document.querySelectorAll(".plot, .stakes, .won, .strip, .guests, .lanes")].flatMap((chart) => {
     const labels = labelsOf(chart);
     const data = [...chart.querySelectorAll(".area > svg, .won > svg")]
       .map((svg) => ({ name: "the data", box: svg.getBoundingClientRect() }));

@@ -1,0 +1,172 @@
+// How the validators agreed on a height, as this node saw it. The page cannot verify any of it.
+import { useEffect, useState } from "./vendor.js";
+import { LaneLegend, Lanes, isCrowded } from "./lanes.js";
+import { Heading, Neighbors, blockLink } from "./layout.js";
+import { head, since } from "./live.js";
+import {
+  RoundSentence, blockLetters, blockName, heightSummary, nameList, timeSpan, voteKinds, voteNotes, votesOf, withoutVote,
+} from "./roundtext.js";
+import { clean, number, t } from "./text.js";
+import { Card, Pending, html, useNode } from "./ui.js";
+
+/** @import { Round, Rounds } from "./roundtext.js" */
+
+const pollInterval = 1000; // milliseconds
+
+/** In milliseconds after a decision. A fault delays a message by up to 10 s, and its response by as much. */
+const lateMessageTime = 25_000;
+
+/** Of more rounds, only the first and the last are open. */
+const maxOpenRounds = 3;
+
+/**
+ * Reports whether the node may learn more. A late proposal, for example, changes the reason of its round.
+ * @param {Rounds} seen
+ */
+function mayChange({ state, start, durationMs, rounds, totalStake }) {
+  if (state === "inProgress") return true;
+
+  const lacksVotes = rounds.some((round) => voteKinds.some((kind) => votesOf(round, kind).stake < totalStake));
+  return lacksVotes && since(start) - durationMs < lateMessageTime;
+}
+
+/**
+ * Loads the rounds of a height, and again each second while they may change.
+ * @param {number} [height] by default, the one in progress
+ */
+export function useRounds(height) {
+  const [attempt, setAttempt] = useState(0);
+  const result = useNode((client) => client.call("rounds", { height }), attempt);
+
+  useEffect(() => {
+    const needsUpdates = result.data && (height === undefined || mayChange(result.data));
+    if (!needsUpdates) return;
+
+    const timer = setInterval(() => document.hidden || setAttempt((n) => n + 1), pollInterval);
+    return () => clearInterval(timer);
+  }, [result.data]);
+
+  return result;
+}
+
+/** @param {{seen: Rounds, round: Round}} props */
+function Notes({ seen, round }) {
+  const { lock, proposals } = round;
+  const node = clean(seen.node);
+  const repeated = proposals[0]?.validRound;
+
+  return html`
+    <ul class="notes">
+      ${lock && html`
+        <li>${t("lockedOn", { node, block: blockName(blockLetters(seen), lock.block), round: lock.round })}</li>`}
+      ${repeated !== undefined && html`<li>${t("proposedAgain", { round: number(repeated) })}</li>`}
+      ${round.skipped && html`<li>${t("skippedRound", { node })}</li>`}
+      ${voteKinds.map((kind) => html`
+        <li>
+          <b>${t(kind === "prevote" ? "prevotes" : "precommits")}</b> ${voteNotes(seen, round, kind).join(" ")}
+        </li>`)}
+    </ul>`;
+}
+
+/** @param {{seen: Rounds, round: Round, startsOpen: boolean}} props */
+function RoundDetails({ seen, round, startsOpen }) {
+  const [isOpen, setOpen] = useState(startsOpen);
+  const [sign, tone] = { committed: ["✓", "good"], failed: ["✕", "bad"] }[round.outcome] ?? ["…", "caution"];
+
+  /** @param {{currentTarget: HTMLDetailsElement}} event */
+  const toggle = (event) => setOpen(event.currentTarget.open);
+
+  // Many lanes would push the notes off the screen.
+  const parts = isCrowded(seen) ? [Notes, Lanes] : [Lanes, Notes];
+
+  return html`
+    <details class="round" open=${isOpen} onToggle=${toggle}>
+      <summary>
+        <b class=${tone}><span aria-hidden="true">${sign}</span> ${t("round", { round: number(round.round) })}</b>
+        ${" "}<small>${timeSpan(round.endMs - round.startMs)}</small>
+        ${" "}<span><${RoundSentence} seen=${seen} round=${round} /></span>
+      </summary>
+      ${isOpen && parts.map((part) => html`<${part} seen=${seen} round=${round} />`)}
+    </details>`;
+}
+
+/** @param {{seen: Rounds}} props */
+function RoundList({ seen }) {
+  const { rounds } = seen;
+  const node = clean(seen.node);
+  const offline = seen.validators.filter((v) => v.offline).map((v) => v.name);
+
+  const items = rounds.map((round, i) => {
+    const omitted = round.round - (i ? rounds[i - 1].round + 1 : 0);
+    const startsOpen = rounds.length <= maxOpenRounds || i === 0 || i === rounds.length - 1;
+
+    return html`
+      <div key=${round.round}>
+        ${omitted > 0 && html`<p class="round">${t("omittedRounds", { n: number(omitted), node })}</p>`}
+        <${RoundDetails} seen=${seen} round=${round} startsOpen=${startsOpen} />
+      </div>`;
+  });
+
+  return html`
+    ${offline.length > 0 && html`<p class="verdict bad">${t("offlineNow", { names: nameList(offline) })}</p>`}
+    ${rounds.length > 0 && html`<${LaneLegend} seen=${seen} />`}
+    ${items}`;
+}
+
+/**
+ * The card in the view of a block.
+ * @param {{height: number}} props
+ */
+export function RoundsCard({ height }) {
+  const { data, error } = useRounds(height);
+  if (!data) return html`<${Pending} error=${error} />`;
+
+  return html`<${Card} title=${t("howAgreed")} lead=${heightSummary(data)}><${RoundList} seen=${data} /><//>`;
+}
+
+/** @param {{id?: string}} props Without a height, the view follows the one in progress. */
+export function RoundsView({ id }) {
+  const { data, error } = useRounds(id ? Number(id) : undefined);
+  if (!data) return html`<${Heading} title=${t("howAgreed")} /><${Pending} error=${error} />`;
+
+  const { height, state, rounds, validators } = data;
+  const facts = height > head.value
+    ? [t("heightInProgress")]
+    : [blockLink(height), html`<a href="#/draw/${height}">${t("whyWinner")}</a>`];
+  const title = t(state === "inProgress" ? "whatIsAwaited" : "howAgreedOn", { height: number(height) });
+  const hasContent = rounds.length > 0 || validators.some((v) => v.offline);
+
+  return html`
+    <${Heading} title=${title} lead=${heightSummary(data)} facts=${facts}>
+      <${Neighbors} view="rounds" height=${height} />
+    <//>
+    ${hasContent && html`<${Card}><${RoundList} seen=${data} /><//>`}`;
+}
+
+/**
+ * Says whose messages the height in progress lacks.
+ * @param {Rounds} seen
+ */
+function describeMissing(seen) {
+  const round = seen.rounds.at(-1);
+  const kind = voteKinds.find((one) => one === seen.step);
+
+  if (round && kind) {
+    const { missing } = withoutVote(seen, round, kind);
+    const key = kind === "prevote" ? "prevotesMissing" : "precommitsMissing";
+    return missing.length > 0 && t(key, { names: nameList(missing) });
+  }
+
+  const offline = seen.validators.filter((v) => v.offline).map((v) => v.name);
+  return offline.length > 0 && t("offlineNow", { names: nameList(offline) });
+}
+
+/** It polls the node, so it is shown only during a halt. */
+export function MissingVotes() {
+  const { data } = useRounds();
+
+  return data && html`
+    <p class="awaited">
+      <b class="bad">${describeMissing(data)}</b> <a href="#/rounds/${data.height}">${t("showVotes")}</a>
+    </p>`;
+}
