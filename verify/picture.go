@@ -74,16 +74,17 @@ func (r *Report) drawCounts(s *svg, rows []message.ParticipantStats) {
 	longest := 0
 	for _, p := range rows {
 		longest = max(longest, len(p.Name))
-		c.xMax = max(c.xMax, 1.03*p.ConfidenceHigh) // no bar ends at the edge
+		c.xMax = max(c.xMax, 1.03*float64(max(p.Observed, rangeOfLuck(p, f.Confidence).high))) // no bar ends at the edge
 	}
 	c.left = 20 + nameWidth*float64(longest)
 	c.width = pictureWidth - 20 - c.left
-	c.axis(fmt.Sprintf("draws: dot and bar, drawn with its exact %g%% interval; cross, expected by stake", 100*f.Confidence))
+	c.axis(fmt.Sprintf("draws: dot, drawn; cross, expected by stake; bar, range of luck (%g%%)", 100*f.Confidence))
 	for i, p := range rows {
 		y := float64(i) + 0.5
 		s.text(c.left-8, c.y(y)+4, "end", 12, p.Name)
-		color := resultColor(p.ConfidenceLow <= p.Expected && p.Expected <= p.ConfidenceHigh)
-		c.line(color, 4, point{p.ConfidenceLow, y}, point{p.ConfidenceHigh, y})
+		luck := rangeOfLuck(p, f.Confidence)
+		color := resultColor(luck.contains(p.Observed))
+		c.line(color, 4, point{float64(luck.low), y}, point{float64(luck.high), y})
 		s.circle(c.x(float64(p.Observed)), c.y(y), 6, color)
 		s.cross(c.x(p.Expected), c.y(y), 6)
 	}

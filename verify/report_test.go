@@ -7,9 +7,11 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/test/testchain"
 	"github.com/posnet/posnet/verify"
 	"github.com/posnet/posnet/verify/source"
@@ -154,5 +156,34 @@ func TestShortChains(t *testing.T) {
 func TestCheckPicture(t *testing.T) {
 	if err := verify.CheckPicture("draws.gif"); err == nil || err.Error() != `picture file "draws.gif": the name must end in .svg` {
 		t.Errorf("%v", err)
+	}
+}
+
+// The range belongs to the stake, so it stays where it is when the result changes, and an unfair result leaves it.
+func TestRangeOfLuck(t *testing.T) {
+	r := verified(t, 4)
+	bar := regexp.MustCompile(`<polyline points="[^"]*"`)
+	bars := map[string]bool{}
+
+	for observed, want := range map[uint64]string{6: "7 to 24 !", 7: "7 to 24 0", 24: "7 to 24 0", 25: "7 to 24 !"} {
+		// Of 50 draws with a chance of 0.3, 0.25 % have at most 6 hits, and 0.24 % at least 25.
+		r.Fairness.Participants = []message.ParticipantStats{
+			{Name: "alice", Heights: 50, Expected: 15, Observed: observed},
+			{Name: "bob", Heights: 50, Expected: 50, Observed: 50},
+		}
+
+		var text bytes.Buffer
+		if err := r.Text(&text); err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Join(strings.Fields(text.String()), " "); !strings.Contains(got, want) || !strings.Contains(got, "50 to 50 0") {
+			t.Errorf("with %d draws, the report lacks %q or the range of bob:\n%s", observed, want, text.String())
+		}
+
+		bars[bar.FindString(picture(t, r))] = true
+	}
+
+	if len(bars) != 1 {
+		t.Errorf("the bar follows the result: %v", bars)
 	}
 }

@@ -114,19 +114,20 @@ func (r *Report) lottery(w io.Writer) {
 	fmt.Fprintf(w, "fit\tp = %.3g: observed and expected draws, chi-square %.2f of %d degrees\n", f.GoodnessOfFit.PValue, f.GoodnessOfFit.Statistic, f.GoodnessOfFit.DegreesOfFreedom)
 	fmt.Fprintf(w, "uniform\tp = %.3g: Kolmogorov-Smirnov distance %.4f\n", f.Uniformity.PValue, f.Uniformity.Statistic)
 	fmt.Fprintf(w, "serial\tp = %.3g: correlation of each draw with the next %.4f\n", f.Serial.PValue, f.Serial.Statistic)
-	fmt.Fprintf(w, "\nPARTICIPANT\tHEIGHTS\tEXPECTED\tDRAWN\t%g%% INTERVAL\tWON\tMISSED\n", 100*f.Confidence)
+	fmt.Fprintf(w, "\nPARTICIPANT\tHEIGHTS\tEXPECTED\tDRAWN\tRANGE OF LUCK (%g%%)\tWON\tMISSED\n", 100*f.Confidence)
 	for _, t := range f.Participants {
-		row(w, t.Name, t)
+		row(w, t.Name, t, f.Confidence)
 	}
 	if f.Others.Heights > 0 {
-		row(w, "others", f.Others)
+		row(w, "others", f.Others, f.Confidence)
 	}
 }
 
-func row(w io.Writer, name string, t message.ParticipantStats) {
+func row(w io.Writer, name string, t message.ParticipantStats, confidence float64) {
+	luck := rangeOfLuck(t, confidence)
 	mark := ""
-	if t.Expected < t.ConfidenceLow || t.Expected > t.ConfidenceHigh {
+	if !luck.contains(t.Observed) {
 		mark = " !"
 	}
-	fmt.Fprintf(w, "%s\t%d\t%.1f\t%d\t%.1f to %.1f%s\t%d\t%d\n", name, t.Heights, t.Expected, t.Observed, t.ConfidenceLow, t.ConfidenceHigh, mark, t.Won, t.Missed)
+	fmt.Fprintf(w, "%s\t%d\t%.1f\t%d\t%d to %d%s\t%d\t%d\n", name, t.Heights, t.Expected, t.Observed, luck.low, luck.high, mark, t.Won, t.Missed)
 }
