@@ -65,6 +65,7 @@ function failureKey({ quorumStake }, round) {
   const { blockStake, nilStake } = votesOf(round, round.step);
 
   if (reason === "notConnected" && guest) return "round.hostNotConnected";
+  if (reason === "noProposal" && guest) return "round.hostSilent";
   if (reason === "noProposal" && !timeouts.some(({ step }) => step === "propose")) return "round.othersGaveUp";
   if (reason === "lateProposal" && proposals[0]?.atMs - startMs <= limitMs) return "round.afterOthersGaveUp";
   if (reason === "splitVotes" && !blockStake && nilStake >= quorumStake) return "round.allNil";
