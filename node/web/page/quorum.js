@@ -57,12 +57,12 @@ export function Quorum({ children }) {
 
   // A projector clips the list, so those who need attention come first.
   const voters = [...list.filter((v) => !counts(v)), ...punished, ...online];
+  const link = isHalted.value && html`<a href="#/rounds/${head.value + 1}">${t("showVotes")}</a>`;
 
   return html`
-    <${Card} title=${t("quorum")}>
+    <${Card} title=${t("quorum")} action=${link}>
       <${StakeBar} segments=${segments} mark=${{ at: twoThirds(total), label: t("twoThirds") }} />
-      <p>${quorumText(stake, total)} ${t(outlook)}</p>
-      ${isHalted.value && html`<${MissingVotes} />`}
+      <p>${quorumText(stake, total)} ${t(outlook)} ${isHalted.value && html`<${MissingVotes} />`}</p>
       ${children ?? html`
         <ul class="voters">${voters.map((v) => html`<${Voter} key=${v.key} v=${v} />`)}</ul>`}
     <//>`;

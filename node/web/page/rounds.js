@@ -165,8 +165,5 @@ function describeMissing(seen) {
 export function MissingVotes() {
   const { data } = useRounds();
 
-  return data && html`
-    <p class="awaited">
-      <b class="bad">${describeMissing(data)}</b> <a href="#/rounds/${data.height}">${t("showVotes")}</a>
-    </p>`;
+  return data && html`<b class="bad">${describeMissing(data)}</b>`;
 }
