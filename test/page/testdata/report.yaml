@@ -14,5 +14,6 @@ spec:
   steps:
   - {name: "</title></svg><img src=x>", equivocate: [dave], for: 10s, always: "blocks >= 0 || '<img src=x>' == ''"}
   - {name: split, partition: [[carol]], for: 3s}
-  - {name: halt, stop: [alice], until: blocks >= 3, for: 11s}
+  # A node warns of a stall after 10 to 11 s. The step ends with the next poll, which this length puts next to the violation.
+  - {name: halt, stop: [alice], until: blocks >= 3, for: 12250ms}
   - {name: never, until: lag == 0}
