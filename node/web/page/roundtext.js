@@ -66,8 +66,8 @@ function failureKey({ quorumStake }, round) {
 
   if (reason === "notConnected" && guest) return "round.hostNotConnected";
   if (reason === "noProposal" && guest) return "round.hostSilent";
-  if (reason === "noProposal" && !timeouts.some(({ step }) => step === "propose")) return "round.othersGaveUp";
-  if (reason === "lateProposal" && proposals[0]?.atMs - startMs <= limitMs) return "round.afterOthersGaveUp";
+  if (reason === "noProposal" && !timeouts.some(({ step }) => step === "propose")) return "round.endedEarly";
+  if (reason === "lateProposal" && proposals[0]?.atMs - startMs <= limitMs) return "round.afterEarlyEnd";
   if (reason === "splitVotes" && !blockStake && nilStake >= quorumStake) return "round.allNil";
 
   return `round.${reason}`;
