@@ -22,5 +22,5 @@
 //
 // Each end sends a pong after a second without messages, and closes the link after four seconds
 // without data. If request and response of the upgrade have the header Posnet-Pacing, a positive
-// integer, both times are multiplied by the smaller value.
+// integer, both times are multiplied by the smaller value. If that is above 1, an end may omit every second pong.
 package p2p

@@ -4,7 +4,11 @@ import "time"
 
 // timeoutConfig contains the mesh's timeouts. Only tests use others than defaultTimeouts.
 // Large networks multiply them by pacing.Factor.
-type timeoutConfig struct{ handshakeTimeout, heartbeatInterval, idleTimeout, writeTimeout time.Duration }
+type timeoutConfig struct {
+	handshakeTimeout, heartbeatInterval, idleTimeout, writeTimeout time.Duration
+
+	isPaced bool // both ends of the link have multiplied them
+}
 
 var defaultTimeouts = timeoutConfig{
 	// Leaves room for all validators to connect to each other on one small machine; see maxDials.

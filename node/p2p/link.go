@@ -42,7 +42,10 @@ type link struct {
 	replaced   *link // the replaced link, whose reader must end before this one starts
 
 	entryHeader [entryHeaderBytes]byte // the reader's buffer, to avoid an allocation per message
-	wroteBatch  bool                   // since the last heartbeat was due; only the writer uses it
+
+	// Only the writer uses these.
+	wroteBatch bool      // since the last heartbeat was due
+	lastWrite  time.Time // of a batch or a heartbeat
 }
 
 func (m *Mesh) newLink(c *conn, inbound bool) *link {
@@ -161,15 +164,6 @@ func (l *link) write(allowed func(types.PublicKey) bool, beforeWrite func()) {
 	}
 }
 
-// untilHeartbeat returns the time until the next multiple of the heartbeat interval. All links use the
-// same instants, because waking an idle process costs more than a heartbeat.
-func (l *link) untilHeartbeat() time.Duration {
-	interval := l.timeouts.heartbeatInterval
-	now := time.Now()
-
-	return now.Truncate(interval).Add(interval).Sub(now)
-}
-
 // sendQueued writes all queued messages. It returns batch for reuse.
 func (l *link) sendQueued(batch []message, beforeWrite func()) ([]message, error) {
 	for {
@@ -188,7 +182,7 @@ func (l *link) sendQueued(batch []message, beforeWrite func()) ([]message, error
 		if err := l.writeBatch(batch); err != nil {
 			return nil, err
 		}
-		l.wroteBatch = true
+		l.wroteBatch, l.lastWrite = true, time.Now()
 		clear(batch) // release the payloads
 	}
 }
@@ -220,22 +214,6 @@ func (l *link) writeBatch(batch []message) error {
 }
 
 func (l *link) extendWriteDeadline() { l.ws.SetWriteDeadline(time.Now().Add(l.timeouts.writeTimeout)) }
-
-// sendHeartbeat sends an unsolicited pong (RFC 6455, 5.5.3), which needs no response, unless messages
-// have shown that this node is alive. It closes the link if the peer is no longer allowed.
-func (l *link) sendHeartbeat(allowed func(types.PublicKey) bool) error {
-	if !allowed(l.peer.Key) {
-		l.close(policyViolation("key %s is no longer a validator of this network or a configured peer", l.peer.Key.Short()))
-		return nil
-	}
-
-	if l.wroteBatch {
-		l.wroteBatch = false
-		return nil
-	}
-
-	return l.ws.WriteControl(websocket.PongMessage, nil, time.Now().Add(l.timeouts.writeTimeout))
-}
 
 // runLink serves a link until it ends. For an inbound link it first sends the confirmation.
 func (m *Mesh) runLink(l *link) {

@@ -27,6 +27,7 @@ func (m *Mesh) negotiateTimeouts(header http.Header) timeoutConfig {
 	t.heartbeatInterval *= time.Duration(factor)
 	t.idleTimeout *= time.Duration(factor)
 	t.writeTimeout *= time.Duration(factor)
+	t.isPaced = factor > 1
 
 	return t
 }
