@@ -9,6 +9,7 @@ import (
 	"github.com/posnet/posnet/internal/basics/diskspace"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/internal/health"
+	"github.com/posnet/posnet/node/internal/peering"
 	"github.com/posnet/posnet/node/store"
 )
 
@@ -155,7 +156,7 @@ func TestFullNodesBehindEachOther(t *testing.T) {
 		}
 
 		w.setDisconnected(0, 1, false)
-		advanceTime(2 * statusInterval)
+		advanceTime(2 * peering.StatusInterval)
 		w.expectProbes(1, true, true, "after it reconnected")
 	})
 }

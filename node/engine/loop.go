@@ -12,10 +12,8 @@ const (
 	// maxQueuedCalls is the number of calls that may wait while a block is written: twice the two
 	// votes of each of a hundred validators, and as many other calls.
 	maxQueuedCalls = 1024
-	// statusInterval is the time between two reports of the chain's height to the peers.
-	statusInterval = time.Second
 	// nodeInfoInterval is the time between two reports of the node's connections. With a hundred
-	// validators a node sends 8 kB/s, because both intervals are multiplied by pacing.Factor.
+	// validators a node sends 8 kB/s, because the interval is multiplied by pacing.Factor.
 	nodeInfoInterval = 10 * time.Second
 )
 
@@ -100,9 +98,10 @@ func (e *Engine) start() {
 	e.builder.Evaluate(true)
 
 	factor := pacing.Factor(len(e.options.Config.Peers))
-	e.every(time.Duration(factor)*statusInterval, e.peering.BroadcastStatus)
+	statusInterval := time.Duration(factor) * peering.StatusInterval
+	e.everyAligned(statusInterval, func() { e.peering.RepeatStatus(statusInterval) })
 	e.every(time.Second, e.tick)
-	e.every(time.Duration(factor)*nodeInfoInterval, e.peering.BroadcastInfo)
+	e.everyAligned(time.Duration(factor)*nodeInfoInterval, e.peering.BroadcastInfo)
 	e.every(time.Duration(e.options.Config.Builder.Interval), func() { e.builder.Evaluate(true) })
 
 	if e.hasSystemClock() { // its ticks do not count from the start

@@ -115,7 +115,7 @@ func (e *Engine) newPeering() *peering.Exchange {
 	return &peering.Exchange{
 		Self: e.self, Version: e.options.Version, Chain: e.chain, Peers: e.peers, Links: e.options.Links,
 		NewestSnapshot: e.snapshotServer.Newest, Uptime: e.health.Uptime, IsIsolated: e.health.IsIsolated,
-		OnHeight: e.onPeerHeight, Step: e.step, Enqueue: e.enqueueCall,
+		HasFaults: e.options.HasFaults, OnHeight: e.onPeerHeight, Step: e.step, Enqueue: e.enqueueCall,
 		IsSuspended: func() bool { return e.voting.Suspended() },
 		OnReport: func(height uint64) {
 			e.voting.Check()

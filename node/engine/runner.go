@@ -47,7 +47,7 @@ func (r *runner) stopping() bool { return r.ctx.Err() != nil }
 // every repeats a call on the main loop.
 func (r *runner) every(interval time.Duration, call func()) {
 	if r.hasSystemClock() {
-		go r.repeat(interval, call)
+		go r.repeat(interval, interval <= maxAlignedInterval, call)
 		return
 	}
 
@@ -59,19 +59,30 @@ func (r *runner) every(interval time.Duration, call func()) {
 	})
 }
 
+// everyAligned is like every. With the system's clock, all nodes make the call at the same moments, whatever the interval.
+// A node then wakes up once for the reports of all its peers, instead of once for each.
+func (r *runner) everyAligned(interval time.Duration, call func()) {
+	if r.hasSystemClock() {
+		go r.repeat(interval, true, call)
+		return
+	}
+
+	r.every(interval, call)
+}
+
 func (r *runner) hasSystemClock() bool {
 	_, isSystem := r.clock.(clock.System)
 	return isSystem
 }
 
-// maxAlignedInterval leaves out the longer intervals of large networks, which spread their traffic.
+// maxAlignedInterval leaves out the longer intervals of every, which count from the start of the node.
 const maxAlignedInterval = time.Second
 
 // repeat is every for the system's clock. It saves wake-ups, and leaves no timer that would keep a closed engine in memory.
-func (r *runner) repeat(interval time.Duration, call func()) {
+func (r *runner) repeat(interval time.Duration, isAligned bool, call func()) {
 	for {
 		wait := interval
-		if interval <= maxAlignedInterval {
+		if isAligned {
 			wait = pause.Aligned(r.clock.Now(), interval)
 		}
 

@@ -10,6 +10,7 @@ import (
 	"github.com/posnet/posnet/node/admission"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/internal/peering"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/types"
 )
@@ -89,7 +90,7 @@ func TestStallIsReported(t *testing.T) {
 		w.stop(3)
 		w.mint(0, openAccount(t, 1), 1)
 		reports := func() int { return w.nodes[0].log.count("no block was committed for a while") }
-		advanceTime(admission.StallTimeout + 2*statusInterval)
+		advanceTime(admission.StallTimeout + 2*peering.StatusInterval)
 		if n := reports(); n != 1 {
 			t.Errorf("%d reports of a stall of %v", n, admission.StallTimeout)
 		}

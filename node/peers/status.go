@@ -6,7 +6,7 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// Status is what a node reports about its chain, once per second and to each new peer.
+// Status is what a node reports about its chain, every one to four seconds and to each new peer.
 type Status struct {
 	Height   uint64     // of the newest block on disk
 	Hash     types.Hash // of that block; sent only with VotingUnknown

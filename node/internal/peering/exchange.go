@@ -23,7 +23,8 @@ type Links interface {
 }
 
 // Exchange tells the peers the state of this node, and records theirs in Peers. It is safe for concurrent use, except
-// for OnlineStake and ReportMissingLinks, which only the main loop may call. All fields are required but Dropped.
+// for OnlineStake, RepeatStatus and ReportMissingLinks, which only the main loop may call. All fields are required but
+// Dropped and HasFaults.
 type Exchange struct {
 	Self    types.PublicKey
 	Version string
@@ -36,6 +37,7 @@ type Exchange struct {
 	Uptime         func() time.Duration
 	IsSuspended    func() bool // by double-sign protection
 	IsIsolated     func() bool // then no report may wait for the next tick
+	HasFaults      func() bool // ordered faults may drop statuses
 
 	// These are called on the main loop.
 	OnReport func(height uint64)   // a peer has reported a height that cannot wait for the next tick
@@ -43,16 +45,30 @@ type Exchange struct {
 	Step     func(consensus.Event) // passes an event to the core
 
 	Enqueue func(call func()) // makes a call on the main loop
+
+	repeats statusRepeats
 }
 
 // Greet sends a new peer the state of this node.
 func (x *Exchange) Greet(peer types.PublicKey) {
+	x.repeats.suspectLoss()
 	x.Links.Send(peer, p2p.KindStatus, x.ownStatus())
 	x.Links.Send(peer, p2p.KindNodeInfo, x.ownInfo())
 }
 
 // BroadcastStatus reports the height of the chain to all peers.
 func (x *Exchange) BroadcastStatus() { x.Links.Broadcast(p2p.KindStatus, x.ownStatus()) }
+
+// RepeatStatus is like BroadcastStatus, but may omit a status that the peers have. It must be called at an interval.
+func (x *Exchange) RepeatStatus(interval time.Duration) {
+	if x.HasFaults != nil && x.HasFaults() {
+		x.repeats.suspectLoss()
+	}
+
+	if status := x.ownStatus(); x.repeats.next(status, interval) {
+		x.Links.Broadcast(p2p.KindStatus, status)
+	}
+}
 
 // BroadcastInfo reports the version and the connections of this node to all peers.
 func (x *Exchange) BroadcastInfo() { x.Links.Broadcast(p2p.KindNodeInfo, x.ownInfo()) }
