@@ -101,6 +101,19 @@ func (t *Tracker) HasReports() bool {
 	return slices.ContainsFunc(t.peers, func(p Peer) bool { return p.Reported })
 }
 
+// CountReported returns the number of peers that have reported their height since this node started.
+func (t *Tracker) CountReported() (count int) {
+	t.mu.RLock()
+	defer t.mu.RUnlock()
+
+	for i := range t.peers {
+		if t.peers[i].Reported {
+			count++
+		}
+	}
+	return count
+}
+
 func (t *Tracker) update(key types.PublicKey, change func(*Peer)) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -54,6 +54,8 @@ type Guard struct {
 	chainLost    atomic.Bool                 // see MayHaveLostChain
 	reason       atomic.Pointer[explanation] // why this validator does not vote
 	loggedReason string
+	reports      int           // peers that had reported at the last call of Explain
+	lastReportAt time.Duration // uptime at which that number grew last
 }
 
 // NewGuard returns a Guard. It suspends voting if the double-sign state is missing or damaged.

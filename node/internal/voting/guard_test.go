@@ -26,13 +26,18 @@ func startWiped(n *parttest.Node, askForBlock func(uint64)) *Guard {
 		n.Peers.Report(parttest.Key(name), &peers.Status{Height: 1})
 	}
 
+	return startGuard(n, askForBlock)
+}
+
+func startGuard(n *parttest.Node, askForBlock func(uint64)) *Guard {
+	started := n.Clock.Now()
 	g := NewGuard(Config{
 		Self: n.Self, ProposeTimeout: time.Second, AskForBlock: askForBlock,
 		Chain: n.Chain, Signer: n.Signer, SignState: n.Data.SignState, Peers: n.Peers, Clock: n.Clock, Logger: n.Logger,
 		Step: n.Step, Enqueue: n.Enqueue, Fail: n.Must,
 
 		Mesh:       func() []p2p.PeerInfo { return nil },
-		Uptime:     func() time.Duration { return suspensionLogDelay },
+		Uptime:     func() time.Duration { return n.Clock.Now().Sub(started) },
 		Reevaluate: func() {},
 	})
 	g.Start()

@@ -3,10 +3,13 @@ package voting
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/posnet/posnet/node/config"
+	"github.com/posnet/posnet/node/internal/pacing"
+	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -14,6 +17,10 @@ const (
 	// suspensionLogDelay is how long a validator waits for peers before it logs why. The nodes of a
 	// new network usually start within this time.
 	suspensionLogDelay = 10 * time.Second
+	// progressTimeout is how long a validator must get no first report of a peer before it logs why it waits. A hundred validators on one
+	// host need more than suspensionLogDelay to connect. Usually all peers that run have reported after three seconds, and
+	// then this timeout delays no warning.
+	progressTimeout = suspensionLogDelay - 3*time.Second
 	// maxNamedPeers limits the names in a warning, so that it fits a status line.
 	maxNamedPeers = 3
 )
@@ -33,15 +40,36 @@ func (g *Guard) Reason() string {
 	return ""
 }
 
-// Explain publishes why this validator does not vote, and logs each new reason.
+// Explain publishes why this validator does not vote. It logs each new reason, except while the awaited peers keep arriving.
 func (g *Guard) Explain() {
 	reason := g.suspensionReason()
 	g.reason.Store(&explanation{text: reason, isSuspended: g.Suspended()})
+	if !g.Suspended() {
+		return
+	}
 
-	if g.Suspended() && reason != "" && reason != g.loggedReason && g.Uptime() >= suspensionLogDelay {
+	if reports := g.Peers.CountReported(); reports > g.reports {
+		g.reports, g.lastReportAt = reports, g.Uptime()
+	}
+
+	if reason != "" && reason != g.loggedReason && g.isStuck() {
 		g.loggedReason = reason
 		g.Logger.Warn("voting is suspended", "reason", reason)
 	}
+}
+
+// isStuck reports whether no further peer can be expected soon. A large network gets more time only while some dials
+// have neither succeeded nor failed: they wait for an overloaded host.
+func (g *Guard) isStuck() bool {
+	mesh := g.Mesh()
+	isPending := func(p p2p.PeerInfo) bool { return !p.Up && p.LastError == "" }
+
+	timeout := progressTimeout
+	if slices.ContainsFunc(mesh, isPending) {
+		timeout *= time.Duration(pacing.Factor(len(mesh)))
+	}
+
+	return g.Uptime() >= max(suspensionLogDelay, g.lastReportAt+timeout)
 }
 
 // suspensionReason returns why a validator does not vote, or not in all rounds. It is empty for other nodes, unless

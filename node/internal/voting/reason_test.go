@@ -1,0 +1,46 @@
+package voting
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/posnet/posnet/node/internal/parttest"
+	"github.com/posnet/posnet/node/p2p"
+	"github.com/posnet/posnet/node/peers"
+)
+
+// A further peer reports each second, but never a validator, so that the suspension lasts.
+func TestWarnsOnlyOncePeersStopArriving(t *testing.T) {
+	for name, c := range map[string]struct {
+		arrivals, absent int
+		dialError        string
+		warnsAt          int
+	}{
+		"no peer runs":                             {0, 3, "connection refused", 10},
+		"some peers are missing":                   {3, 3, "connection refused", 10},
+		"a fault separates the node":               {0, 3, "", 10},
+		"no peer of a large network runs":          {0, 99, "connection refused", 10},
+		"a large network is slow, and then stuck":  {40, 99, "connection refused", 47},
+		"the dials of a large network are pending": {0, 99, "", 28},
+	} {
+		parttest.Run(t, func(t *testing.T, n *parttest.Node) {
+			g := startGuard(n, nil)
+			g.Mesh = func() []p2p.PeerInfo { return slices.Repeat([]p2p.PeerInfo{{LastError: c.dialError}}, c.absent) }
+
+			second := 0
+			for ; n.Logged("voting is suspended") == 0 && second < 100; second++ {
+				if second < c.arrivals {
+					n.Peers.Report(parttest.Key(fmt.Sprint("peer-", second)), &peers.Status{})
+				}
+				if tick(t, n, g, 1); g.Reason() == "" {
+					t.Fatalf("%s: the status has no reason", name)
+				}
+			}
+
+			if second != c.warnsAt {
+				t.Errorf("%s: the first warning came after %d s, want %d", name, second, c.warnsAt)
+			}
+		})
+	}
+}
