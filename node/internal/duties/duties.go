@@ -45,8 +45,8 @@ type Duties interface {
 	OnEvidence(validator types.PublicKey)
 	// OnProposeTimer is called when the core waits for a proposal. It returns the time to add to the timer.
 	OnProposeTimer(t consensus.Timer) time.Duration
-	// DeferBuild reports whether a block has to wait, for late precommits, for Pace, or for a builder rule that is
-	// about to become true. Config.Build is called for it later.
+	// DeferBuild reports whether a block has to wait, for late precommits, for Pace, for records, or for a builder
+	// rule that is about to become true. Config.Build is called for it later.
 	DeferBuild(a consensus.BuildBlock) bool
 	// ResumeBuild is called after the builder rule was evaluated.
 	ResumeBuild()
