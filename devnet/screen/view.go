@@ -32,7 +32,7 @@ func (m Model) render() string {
 	case m.snap == nil:
 		lines = []string{m.title("Starting", ""), "", " No validator has started yet."}
 	case m.snap.Starting:
-		lines = []string{m.title("Starting", ""), "", fmt.Sprintf(" %d of %d nodes have started.", m.snap.Online(), len(m.snap.Nodes))}
+		lines = []string{m.title("Starting", ""), "", m.startProgress()}
 	default:
 		lines = m.page()
 	}
@@ -208,6 +208,15 @@ func (m Model) joinFitting(parts []string) string {
 		}
 	}
 	return line
+}
+
+func (m Model) startProgress() string {
+	text := fmt.Sprintf(" %d of %d nodes have started", m.snap.Online(), len(m.snap.Nodes))
+	if open, all := m.snap.Connections(); open > 0 && open <= all {
+		text += fmt.Sprintf(", and %d%% of their connections are open", 100*open/all)
+	}
+
+	return text + "."
 }
 
 func (m Model) footer() string {

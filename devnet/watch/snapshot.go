@@ -72,7 +72,7 @@ type Share struct {
 type Snapshot struct {
 	Network
 	Time      time.Time
-	Starting  bool // some validators have not started yet: the status is premature
+	Starting  bool // some validators have not started or connected yet: the status is premature
 	Status    v1alpha1.PosNetworkStatus
 	Polled    *nodemonitor.Snapshot
 	Head      message.Status   // of the node with the confirmed height; empty: no node responds

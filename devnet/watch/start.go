@@ -2,13 +2,48 @@ package watch
 
 import "time"
 
-// startTimeout limits the time in which a chain counts as starting because some validators have not
-// started. Its status would report a lost quorum.
-const startTimeout = 10 * time.Second
+const (
+	// startTimeout limits the time in which a chain counts as starting because some validators have not
+	// started. Its status would report a lost quorum.
+	startTimeout = 10 * time.Second
+	// progressTimeout extends that time after each new node or connection. A hundred validators need half a minute.
+	// Usually all nodes that run are connected after three seconds, and then this timeout delays no report.
+	progressTimeout = startTimeout - 3*time.Second
+	// connectTimeout is the same once all nodes respond. A fault can keep them from connecting.
+	connectTimeout = time.Second
+)
 
-// hasStarted reports whether the status of a chain is meaningful, some time after its first poll.
-func hasStarted(s *Snapshot, elapsed time.Duration) bool {
+// startProgress follows the start of one chain.
+type startProgress struct {
+	steps   int           // the most nodes and ends of connections that a poll has found
+	grownAt time.Duration // since the first poll
+}
+
+// hasStarted takes the next snapshot, some time after the first. It reports whether its status is meaningful.
+func (p *startProgress) hasStarted(s *Snapshot, elapsed time.Duration) bool {
 	online := s.Online()
+	open, all := s.Connections()
+	if steps := online + open; steps > p.steps {
+		p.steps, p.grownAt = steps, elapsed
+	}
+	withoutProgress := elapsed - p.grownAt
 
-	return online > 0 && (online == len(s.Nodes) || elapsed > startTimeout)
+	switch online {
+	case 0:
+		return false
+	case len(s.Nodes):
+		return open >= all || withoutProgress > connectTimeout
+	}
+	return elapsed > startTimeout && withoutProgress > progressTimeout
+}
+
+// Connections returns how many peers the nodes report together, and how many they have when all are connected.
+func (s *Snapshot) Connections() (open, all int) {
+	if s.Polled != nil {
+		for _, status := range s.Polled.Statuses() {
+			open += status.Peers
+		}
+	}
+
+	return open, len(s.Nodes) * (len(s.Nodes) - 1)
 }

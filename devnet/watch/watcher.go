@@ -29,7 +29,8 @@ type Watcher struct {
 	// The fields below are those of one chain.
 	history        History // at the last poll
 	firstPoll      time.Time
-	isStarted      bool // all nodes were online, or startTimeout has passed
+	start          startProgress
+	isStarted      bool // see startProgress.hasStarted
 	status         v1alpha1.PosNetworkStatus
 	reportedHeight uint64
 	newBlocks      []message.Winner // not reported yet
@@ -80,7 +81,7 @@ func (w *Watcher) Poll(ctx context.Context, n Network) *Snapshot {
 	}
 	w.status = conditions.Status(o, w.status)
 	s := &Snapshot{Network: n, Time: o.Time, Status: w.status, Polled: polled, Fairness: polled.Fairness}
-	w.isStarted = w.isStarted || hasStarted(s, time.Since(w.firstPoll))
+	w.isStarted = w.isStarted || w.start.hasStarted(s, time.Since(w.firstPoll))
 	s.Starting = !w.isStarted
 	if polled.Head != nil {
 		s.Head = *polled.Head.Status

@@ -59,9 +59,22 @@ func (f *upFlags) prepareStart(cmd *cobra.Command, o *devnet.RunOptions) error {
 	start := f.describeSource(name)
 	start.Flags = append(start.Flags, f.nodeArgs(cmd, programs)...)
 	start.ByTest = localnet.StartsForTest(f.dir, name)
-	o.OnStart = func(n *devnet.Network) error { return start.Write(n.Dir()) }
+	o.OnStart = func(n *devnet.Network) error {
+		f.announceStart(o, len(n.Validators()))
+		return start.Write(n.Dir())
+	}
 
 	return nil
+}
+
+// slowStartNodes is the size from which a start can take so long that a silent command would seem to hang.
+const slowStartNodes = 25
+
+// announceStart prints the one line of progress of a large network, unless the live screen shows it or a program reads the output.
+func (f *upFlags) announceStart(o *devnet.RunOptions, nodes int) {
+	if nodes >= slowStartNodes && !o.Screen && f.output == "" && !f.tethered {
+		fmt.Fprintf(o.Err, "starting %d nodes and connecting each to all others: this takes a while\n", nodes)
+	}
 }
 
 // describeSource follows the choice of readNetwork.
