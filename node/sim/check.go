@@ -197,8 +197,10 @@ func (c *checker) checkEvidence(n *node, e types.Evidence) {
 	if a.Validator != b.Validator || a.Kind != b.Kind || a.Height != b.Height || a.Round != b.Round || a.Block == b.Block {
 		c.w.fail("%s reports evidence of two votes that do not conflict", n.name)
 	}
+
+	isOrdered := c.orderedSignatures[a.Signature] || c.orderedSignatures[b.Signature]
 	for i, key := range c.w.Keys {
-		if key == a.Validator && !c.w.byzantine(i) {
+		if key == a.Validator && !c.w.byzantine(i) && !isOrdered {
 			c.w.fail("%s reports evidence about the honest %s", n.name, c.w.nodes[i].name)
 		}
 	}

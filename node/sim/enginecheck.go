@@ -87,7 +87,9 @@ func (w *Simulation) checkEnd() {
 // checkProposalEvidence checks that the evidence of proposals is valid, and not about an honest node.
 func (p *engineProcess) checkProposalEvidence() {
 	for _, e := range p.engine.Backend().ProposalEvidence(1000) {
-		if !e.Valid(p.w.networkID) || !p.w.byzantine(p.w.nodesOf(e.Validator)[0]) {
+		ordered := p.w.checker.orderedSignatures
+		isFaulty := p.w.byzantine(p.w.nodesOf(e.Validator)[0]) || ordered[e.First.Signature] || ordered[e.Second.Signature]
+		if !e.Valid(p.w.networkID) || !isFaulty {
 			p.w.fail("%s reports false evidence about proposals of %s", p.name, e.Name)
 		}
 	}
