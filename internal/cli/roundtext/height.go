@@ -151,7 +151,7 @@ var nilReasons = map[message.NilReason]string{
 	message.NilPassed:       "the proposer had no block, or was in a later round",
 	message.NilInvalidBlock: "the block was invalid",
 	message.NilLocked:       "it was locked on another block",
-	message.NilSuspended:    "double-sign protection delayed the vote",
+	message.NilSuspended:    "it had just started, and could vote only after its peers had confirmed that it was up to date",
 }
 
 // explainNil takes what the step has waited for.
@@ -187,7 +187,7 @@ func (h *height) absences() (lines []string) {
 			return len(votesOf(votes, v.Name)) == 0 && !slices.Contains(r.Unrecorded, v.Name)
 		})
 	}
-	add("offline", func(v message.RoundValidator) bool { return v.Offline })
+	add("not connected to "+h.node, func(v message.RoundValidator) bool { return v.Offline })
 
 	return lines
 }

@@ -61,7 +61,7 @@ func TestKindsOfVotesDiffer(t *testing.T) {
 		`^  QUORUM +47 +not reached +not reached$`,
 		`^  lock +alice .*bb000000`, `^  timeout .*propose at 3\.000 s`, `^  prevote +alice .*locked`,
 		`^missing prevotes: erin, grace \(20 of 70`, // the vote of frank may have arrived
-		`^offline: erin \(10 of 70`,
+		`^not connected to alice: erin \(10 of 70`,
 	)
 }
 

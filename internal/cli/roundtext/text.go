@@ -25,7 +25,12 @@ func word(text string) string { return printable.Line(text, types.MaxNameBytes) 
 func sentence(text string) string { return printable.Line(text, maxSentenceBytes) }
 
 // formatTime has a fixed unit and precision, so that the times of a column can be compared at a glance.
-func formatTime(ms float64) string { return fmt.Sprintf("%.3f s", ms/1000) }
+func formatTime(ms float64) string {
+	if ms > -0.5 { // it would be "-0.000 s"
+		ms = max(ms, 0)
+	}
+	return fmt.Sprintf("%.3f s", ms/1000)
+}
 
 func formatDuration(ms float64) string {
 	if ms < 999.5 {

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -38,7 +40,9 @@ func (b *blockCommand) printRounds(cmd *cobra.Command, c *endpoint.Connection, h
 	case isIdle && rounds.Height > 1:
 		text += fmt.Sprintf("\n\nfor the newest block, run \"%s\"", roundsCommand(cmd, rounds.Height-1))
 	case rounds.State == message.RoundsForgotten, rounds.State == message.RoundsFetched:
-		text += "\n\nanother node may know more: select it with " + nodeFlag(cmd)
+		text += "\n\nanother node may know more: select it with " + otherNodeFlag(cmd, c)
+	case hasLostOwnRound(rounds):
+		text += "\n\nthe others may know why they did not vote for this node's block: select one with " + otherNodeFlag(cmd, c)
 	}
 
 	return b.format.Print(cmd, blockResult{Rounds: &rounds}, text)
@@ -92,6 +96,23 @@ func readCommitRound(ctx context.Context, c *endpoint.Connection, height uint64)
 		return 0
 	}
 	return block.Certificate.Round
+}
+
+// hasLostOwnRound reports whether the node has proposed a block that got too few votes. It cannot see why.
+func hasLostOwnRound(r message.Rounds) bool {
+	return slices.ContainsFunc(r.Rounds, func(round message.Round) bool {
+		return round.Proposer == r.Node && round.Reason == message.RoundSplitVotes
+	})
+}
+
+// otherNodeFlag adds the address of another node to nodeFlag, if one is known that has no credentials.
+func otherNodeFlag(cmd *cobra.Command, c *endpoint.Connection) string {
+	flag := nodeFlag(cmd)
+	i := slices.IndexFunc(c.URLs, func(url string) bool { return url != c.URL && !strings.Contains(url, "@") })
+	if i < 0 || flag != "--url" {
+		return flag
+	}
+	return flag + " " + c.URLs[i]
 }
 
 func isUnknownOperation(err error) bool {

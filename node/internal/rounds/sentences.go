@@ -121,6 +121,9 @@ func (f facts) describeVotes() string {
 		return fmt.Sprintf("this node had stopped waiting before it counted a quorum of %ss", f.Step)
 	case votes.BlockStake == 0 && votes.NilStake >= f.quorum:
 		return fmt.Sprintf("%d of %d stake sent a %s for nil, and none for a block", votes.NilStake, f.total, f.Step)
+	case f.Step == types.Prevote.String() && votes.NilStake >= f.quorum:
+		return fmt.Sprintf("%d of %d stake prevoted nil: the proposal may not have reached them in time, or they refused it",
+			votes.NilStake, f.total)
 	case f.Reason == message.RoundTooFewVotes:
 		return fmt.Sprintf("only %d of %d stake sent a %s (%d needed)", votes.Stake, f.total, f.Step, f.quorum)
 	}

@@ -69,6 +69,7 @@ function failureKey({ quorumStake }, round) {
   if (reason === "noProposal" && !timeouts.some(({ step }) => step === "propose")) return "round.endedEarly";
   if (reason === "lateProposal" && proposals[0]?.atMs - startMs <= limitMs) return "round.afterEarlyEnd";
   if (reason === "splitVotes" && !blockStake && nilStake >= quorumStake) return "round.allNil";
+  if (reason === "splitVotes" && round.step === "prevote" && nilStake >= quorumStake) return "round.outvoted";
 
   return `round.${reason}`;
 }
