@@ -7,10 +7,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -22,6 +24,7 @@ import (
 type network struct {
 	dir    string
 	url    string // of alice, who never stops
+	nodes  []localnet.Node
 	client *client.Client
 }
 
@@ -43,12 +46,20 @@ func startNetwork(t *testing.T, manifest string, flags ...string) *network {
 		up.Wait()
 	})
 
-	var ready struct{ URL string }
+	var ready localnet.Info
 	check(t, json.NewDecoder(stdout).Decode(&ready))
-	n.url = ready.URL
+	n.url, n.nodes = ready.URL, ready.Nodes
 	n.client = n.dial(t)
 
 	return n
+}
+
+func (n *network) nodeURL(t *testing.T, name string) string {
+	i := slices.IndexFunc(n.nodes, func(node localnet.Node) bool { return node.Name == name })
+	if i < 0 {
+		t.Fatalf("%s is not in %+v", name, n.nodes)
+	}
+	return n.nodes[i].URL
 }
 
 func (n *network) dial(t *testing.T) *client.Client {
