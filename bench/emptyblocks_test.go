@@ -33,7 +33,7 @@ spec:
 // BenchmarkEmptyBlocks measures posnet up and its validators while they commit empty blocks, after all are connected.
 // It reports the common metrics per block. Only one validator serves counters, which stand for those of all.
 func BenchmarkEmptyBlocks(b *testing.B) {
-	for _, validators := range []int{4, 20, 100} {
+	for _, validators := range []int{4, 20, 50, 100} {
 		b.Run(fmt.Sprintf("validators=%d", validators), func(b *testing.B) { measureEmptyBlocks(b, validators) })
 	}
 }
