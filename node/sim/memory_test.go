@@ -20,9 +20,8 @@ func TestMemoryUnderLastingFaults(t *testing.T) {
 		maxGrowth = 25 // from the first half to the second: less than one element per epoch
 	)
 
-	// These have limits that only a much longer run reaches: pool.MaxDropped, the lifetime of unsigned records, and
-	// the bytes of the recorded rounds, which their own test fills.
-	isLimited := regexp.MustCompile(`pool\.dropLog|ledger\.unsignedID|^rounds\.(queue|height|round)\.`).MatchString
+	// These have limits that only a much longer run reaches: pool.MaxDropped, and the lifetime of unsigned records.
+	isLimited := regexp.MustCompile(`pool\.dropLog|ledger\.unsignedID`).MatchString
 
 	for name, hasStaking := range map[string]bool{"weights": false, "staking": true} {
 		t.Run(name, func(t *testing.T) {
@@ -152,6 +151,11 @@ func (c census) visit(v reflect.Value, field string) {
 func (c census) visitFields(v reflect.Value) {
 	kind := v.Type()
 	if slices.ContainsFunc(outsideOfNode, func(p string) bool { return strings.Contains(kind.PkgPath(), p) }) {
+		return
+	}
+
+	// Only a much longer run reaches the limit of the decided rounds. Their own test fills it, and measures the heap.
+	if kind.String() == "rounds.queue" {
 		return
 	}
 
