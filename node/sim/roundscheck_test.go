@@ -39,8 +39,12 @@ func (x *roundsWitness) checkHeight(p *engineProcess, report message.Rounds) {
 	x.seen.add(string(report.State), true)
 	x.seen.add("resumed", report.Resumed)
 
-	// A run is too short to forget a height.
+	const keptHeights = 300 // at least, with so few validators
 	isForgotten := report.State == message.RoundsForgotten
+	if isForgotten && report.Height+keptHeights < p.head {
+		return
+	}
+
 	isOpen := report.State == message.RoundsInProgress
 	isFalselyFetched := report.State == message.RoundsFetched && !e.offered[report.Height]
 	if isForgotten != (report.Height < e.firstHeight) || (isOpen && report.Height <= p.head) || isFalselyFetched {
