@@ -33,7 +33,7 @@ func (h commandHost) attach(log reporter, isSuite bool) (_ *attachment, isAttach
 		}
 	}
 
-	conn.Close()
+	_ = conn.Close()
 	return nil, false
 }
 

@@ -152,7 +152,7 @@ type reported struct {
 func (c roundCheck) messages() (out []reported) {
 	proposer := c.keyOf(c.Proposer)
 	for _, p := range c.Proposals {
-		validRound := int64(types.NoRound)
+		validRound := types.NoRound
 		if p.ValidRound != nil {
 			validRound = int64(*p.ValidRound)
 		}

@@ -11,7 +11,7 @@ import (
 // an S for each status that is sent at its end.
 func TestWhichStatusesAreRepeated(t *testing.T) {
 	for _, c := range []struct {
-		seconds       time.Duration
+		seconds       int
 		history, want string
 	}{
 		{1, "......", "SSSSSS"},
@@ -41,12 +41,12 @@ func TestWhichStatusesAreRepeated(t *testing.T) {
 				}
 
 				n.Sent = nil
-				x.RepeatStatus(c.seconds * time.Second)
+				x.RepeatStatus(time.Duration(c.seconds) * time.Second)
 				got += []string{".", "S"}[len(n.Sent)]
 			}
 
 			if got != c.want {
-				t.Errorf("%q at an interval of %v: got %q, want %q", c.history, c.seconds*time.Second, got, c.want)
+				t.Errorf("%q at an interval of %v: got %q, want %q", c.history, time.Duration(c.seconds)*time.Second, got, c.want)
 			}
 		})
 	}
