@@ -26,6 +26,12 @@ func BenchmarkDefaultInterval(b *testing.B) {
 	n.measure(loadgen.Options{Rate: 2000, InFlight: 20})
 }
 
+// BenchmarkLightLoad compares programs at the same block interval. Without a pause, the faster one would only make more blocks.
+func BenchmarkLightLoad(b *testing.B) {
+	n := startNetwork(b, func(s *v1alpha1.PosNetworkSpec) { s.Consensus.MinBlockInterval.Duration = 200 * time.Millisecond })
+	n.measure(loadgen.Options{Rate: 100, InFlight: 20})
+}
+
 // saturation is a closed loop with as many records in flight as the nodes accept.
 func saturation() loadgen.Options {
 	const maxRate = 25_000 // per second: faster nodes leave some signing to the measured time

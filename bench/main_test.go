@@ -13,7 +13,8 @@
 //	cpu-µs/record   processor time of all nodes together
 //	cpu-ms/block    the same per block
 //	ms/block        mean time between two blocks
-//	peak-MiB        the most memory that a node ever held
+//	peak-MiB        the most memory that a node ever held, with the pages of its program
+//	pss-MiB         memory of all nodes together at the end; a page that they share counts once
 //	other-cores     processor cores used by neither nodes nor load generator; above 0.15
 //	                the machine was too busy for the run to count
 //

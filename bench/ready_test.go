@@ -42,8 +42,9 @@ const (
 //	payment-s, round      time of that payment, and the round of its block
 //	idle-millicores       processor time on the idle chain
 //	idle-writes/s         system calls, for all nodes together
+//	idle-pss-MiB          memory of all processes together
 func BenchmarkReady(b *testing.B) {
-	for _, validators := range []int{20, 50, 100} {
+	for _, validators := range []int{4, 20, 50, 100} {
 		b.Run(fmt.Sprintf("validators=%d", validators), func(b *testing.B) { measureReady(b, validators) })
 	}
 }
@@ -117,6 +118,7 @@ func measureIdle(b *testing.B, nodes []measuredNode) {
 	used := after.nodes - before.nodes
 	b.ReportMetric(1000*used/seconds, "idle-millicores")
 	b.ReportMetric(float64(after.writes-before.writes)/seconds, "idle-writes/s")
+	b.ReportMetric(float64(after.pss)/mebibyte, "idle-pss-MiB")
 	b.ReportMetric(max(0, after.machine-before.machine-used)/seconds, "other-cores")
 }
 

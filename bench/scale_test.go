@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
-	"github.com/prometheus/procfs"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/client"
@@ -87,6 +86,7 @@ func (n *network) reportGrowth(p *processes.Process, records int) {
 	n.b.ReportMetric(float64(records), "records")
 	n.b.ReportMetric(1e6*used.nodes/float64(records), "cpu-µs/record")
 	n.b.ReportMetric(float64(used.peakMemory)/mebibyte, "peak-MiB")
+	n.b.ReportMetric(float64(used.pss)/mebibyte, "pss-MiB")
 }
 
 func (n *network) measureStart(p *processes.Process) {
@@ -103,12 +103,12 @@ func (n *network) measureStart(p *processes.Process) {
 		time.Sleep(pollInterval)
 	}
 	n.b.ReportMetric(float64(time.Since(began))/float64(time.Millisecond), "start-ms")
-	process, err := procfs.NewProc(p.Pid())
-	n.check(err)
-	stat, err := process.Stat()
-	n.check(err)
-	n.b.ReportMetric(1000*stat.CPUTime(), "start-cpu-ms")
-	n.b.ReportMetric(float64(stat.ResidentMemory())/mebibyte, "start-MiB")
+
+	var used usage
+	used.addNode(n.b, p.Pid())
+	n.b.ReportMetric(1000*used.nodes, "start-cpu-ms")
+	n.b.ReportMetric(float64(used.pss)/mebibyte, "start-MiB")
+
 	c := n.dial(p)
 	for height := n.height(c); ; time.Sleep(pollInterval) {
 		f, err := c.Fairness(n.ctx)

@@ -23,6 +23,7 @@ type usage struct {
 	at                  time.Time
 	nodes, own, machine float64 // seconds of processor time
 	peakMemory          uint64  // bytes, of the largest node
+	pss                 uint64  // bytes, of all nodes together; a page that they share counts once
 	reads, writes       uint64  // system calls of the nodes
 	switches            uint64  // context switches of the machine
 }
@@ -64,6 +65,10 @@ func (u *usage) addNode(b *testing.B, pid int) {
 	check(b, err)
 	u.peakMemory = max(u.peakMemory, status.VmHWM)
 
+	memory, err := process.ProcSMapsRollup()
+	check(b, err)
+	u.pss += memory.Pss
+
 	calls, err := process.IO()
 	check(b, err)
 	u.reads += calls.SyscR
@@ -81,6 +86,7 @@ func (u usage) report(b *testing.B, before usage, blocks, records int) {
 	b.ReportMetric(1e3*nodes/float64(blocks), "cpu-ms/block")
 	b.ReportMetric(1e3*seconds/float64(blocks), "ms/block")
 	b.ReportMetric(float64(u.peakMemory)/mebibyte, "peak-MiB")
+	b.ReportMetric(float64(u.pss)/mebibyte, "pss-MiB")
 	b.ReportMetric(max(0, u.machine-before.machine-nodes-own)/seconds, "other-cores")
 
 	reportCount(b, "reads", float64(u.reads-before.reads), float64(blocks), float64(records))
