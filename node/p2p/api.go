@@ -75,4 +75,5 @@ type PeerInfo struct {
 	Up             bool      // both links to the peer are up
 	ConnectedSince time.Time // when the second link came up; zero unless both are up
 	LastError      string    // why a link is down; empty if both are up or the cause is unknown
+	Disconnected   bool      // by a Fault
 }

@@ -41,7 +41,7 @@ func TestDisconnectedLinkIsSilent(t *testing.T) {
 			t.Errorf("%s received a message of %s", node.config.Name, from.Short())
 		}
 	}
-	if infos := a.Peers(); infos[0].Up || !infos[1].Up {
+	if infos := a.Peers(); infos[0].Up || !infos[0].Disconnected || !infos[1].Up || infos[1].Disconnected {
 		t.Errorf("a reports the peers %+v", infos)
 	}
 	a.SetFaults(disconnect(b)) // a renewed order keeps the counters

@@ -183,6 +183,7 @@ func (m *Mesh) Peers() []PeerInfo {
 func (p *peer) info() PeerInfo {
 	links := p.usableLinks()
 	info := PeerInfo{Name: p.Name, Key: p.Key, Address: p.Address, Up: links.bothUp(), LastError: p.lastError}
+	info.Disconnected = p.currentFault().Disconnected
 	if info.Up {
 		info.LastError = ""
 		info.ConnectedSince = links[VoteLink].connectedAt

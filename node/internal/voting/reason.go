@@ -62,7 +62,7 @@ func (g *Guard) Explain() {
 // have neither succeeded nor failed: they wait for an overloaded host.
 func (g *Guard) isStuck() bool {
 	mesh := g.Mesh()
-	isPending := func(p p2p.PeerInfo) bool { return !p.Up && p.LastError == "" }
+	isPending := func(p p2p.PeerInfo) bool { return !p.Up && !p.Disconnected && p.LastError == "" }
 
 	timeout := progressTimeout
 	if slices.ContainsFunc(mesh, isPending) {

@@ -12,21 +12,24 @@ import (
 
 // A further peer reports each second, but never a validator, so that the suspension lasts.
 func TestWarnsOnlyOncePeersStopArriving(t *testing.T) {
+	refused, pending := p2p.PeerInfo{LastError: "connection refused"}, p2p.PeerInfo{}
+
 	for name, c := range map[string]struct {
 		arrivals, absent int
-		dialError        string
+		absentPeer       p2p.PeerInfo
 		warnsAt          int
 	}{
-		"no peer runs":                             {0, 3, "connection refused", 10},
-		"some peers are missing":                   {3, 3, "connection refused", 10},
-		"a fault separates the node":               {0, 3, "", 10},
-		"no peer of a large network runs":          {0, 99, "connection refused", 10},
-		"a large network is slow, and then stuck":  {40, 99, "connection refused", 47},
-		"the dials of a large network are pending": {0, 99, "", 28},
+		"no peer runs":                             {0, 3, refused, 10},
+		"some peers are missing":                   {3, 3, refused, 10},
+		"the dials of a small network are pending": {0, 3, pending, 10},
+		"no peer of a large network runs":          {0, 99, refused, 10},
+		"a fault separates a large network":        {0, 99, p2p.PeerInfo{Disconnected: true}, 10},
+		"a large network is slow, and then stuck":  {40, 99, refused, 47},
+		"the dials of a large network are pending": {0, 99, pending, 28},
 	} {
 		parttest.Run(t, func(t *testing.T, n *parttest.Node) {
 			g := startGuard(n, nil)
-			g.Mesh = func() []p2p.PeerInfo { return slices.Repeat([]p2p.PeerInfo{{LastError: c.dialError}}, c.absent) }
+			g.Mesh = func() []p2p.PeerInfo { return slices.Repeat([]p2p.PeerInfo{c.absentPeer}, c.absent) }
 
 			second := 0
 			for ; n.Logged("voting is suspended") == 0 && second < 100; second++ {
