@@ -7,9 +7,9 @@ const (
 	// started. Its status would report a lost quorum.
 	startTimeout = 10 * time.Second
 	// progressTimeout extends that time after each new node or connection. A hundred validators need half a minute.
-	// Usually all nodes that run are connected after three seconds, and then this timeout delays no report.
 	progressTimeout = startTimeout - 3*time.Second
-	// connectTimeout is the same once all nodes respond. A fault can keep them from connecting.
+	// connectTimeout is the same once all nodes respond, since a fault can keep them from connecting. It also applies once
+	// those that respond are connected to each other, and to no other node.
 	connectTimeout = time.Second
 )
 
@@ -34,7 +34,12 @@ func (p *startProgress) hasStarted(s *Snapshot, elapsed time.Duration) bool {
 	case len(s.Nodes):
 		return open >= all || withoutProgress > connectTimeout
 	}
-	return elapsed > startTimeout && withoutProgress > progressTimeout
+
+	timeout := progressTimeout
+	if othersAreDown := open == online*(online-1); othersAreDown {
+		timeout = connectTimeout
+	}
+	return elapsed > startTimeout && withoutProgress > timeout
 }
 
 // Connections returns how many peers the nodes report together, and how many they have when all are connected.

@@ -41,7 +41,8 @@ func TestHasStarted(t *testing.T) {
 		"none is online":            {2, func(int) (int, int) { return 0, 0 }, never},
 		"there are no nodes":        {0, func(int) (int, int) { return 0, 0 }, never},
 		"a large network":           {100, func(s int) (int, int) { return min(5*s, 100), min(3*s, 99) }, 33},
-		"a large network is stuck":  {100, func(s int) (int, int) { return min(5*s, 60), min(3*s, 59) }, 28},
+		"a large network is stuck":  {100, func(s int) (int, int) { return min(5*s, 60), min(3*s, 50) }, 25},
+		"one of many is down":       {100, func(s int) (int, int) { return min(5*s, 99), min(3*s, 98) }, 35},
 		"a node exits all the time": {4, func(s int) (int, int) { return 2 + s%2, 1 + s%2 }, 11},
 	} {
 		var progress startProgress
