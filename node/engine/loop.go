@@ -99,9 +99,9 @@ func (e *Engine) start() {
 
 	factor := pacing.Factor(len(e.options.Config.Peers))
 	statusInterval := time.Duration(factor) * peering.StatusInterval
-	e.everyAligned(statusInterval, func() { e.peering.RepeatStatus(statusInterval) })
+	e.everyAligned(statusInterval, statusInterval, func() { e.peering.RepeatStatus(statusInterval) })
 	e.every(time.Second, e.tick)
-	e.everyAligned(time.Duration(factor)*nodeInfoInterval, e.peering.BroadcastInfo)
+	e.everyAligned(time.Duration(factor)*nodeInfoInterval, statusInterval, e.peering.BroadcastInfo)
 	e.every(time.Duration(e.options.Config.Builder.Interval), func() { e.builder.Evaluate(true) })
 
 	if e.hasSystemClock() { // its ticks do not count from the start

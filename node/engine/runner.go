@@ -47,7 +47,12 @@ func (r *runner) stopping() bool { return r.ctx.Err() != nil }
 // every repeats a call on the main loop.
 func (r *runner) every(interval time.Duration, call func()) {
 	if r.hasSystemClock() {
-		go r.repeat(interval, interval <= maxAlignedInterval, call)
+		wait := func(time.Time) time.Duration { return interval }
+		if interval <= maxAlignedInterval {
+			wait = func(now time.Time) time.Duration { return pause.Aligned(now, interval) }
+		}
+
+		go r.repeat(wait, call)
 		return
 	}
 
@@ -59,11 +64,12 @@ func (r *runner) every(interval time.Duration, call func()) {
 	})
 }
 
-// everyAligned is like every. With the system's clock, all nodes make the call at the same moments, whatever the interval.
-// A node then wakes up once for the reports of all its peers, instead of once for each.
-func (r *runner) everyAligned(interval time.Duration, call func()) {
+// everyAligned is like every. With the system's clock, it makes the call at multiples of a step, which divides the interval.
+// A node then wakes up once for the reports of many peers, instead of once for each. A longer interval still counts from the start
+// of the node, so that large reports do not all leave at the same moment.
+func (r *runner) everyAligned(interval, step time.Duration, call func()) {
 	if r.hasSystemClock() {
-		go r.repeat(interval, true, call)
+		go r.repeat(func(now time.Time) time.Duration { return interval - step + pause.Aligned(now, step) }, call)
 		return
 	}
 
@@ -79,14 +85,9 @@ func (r *runner) hasSystemClock() bool {
 const maxAlignedInterval = time.Second
 
 // repeat is every for the system's clock. It saves wake-ups, and leaves no timer that would keep a closed engine in memory.
-func (r *runner) repeat(interval time.Duration, isAligned bool, call func()) {
+func (r *runner) repeat(untilNext func(now time.Time) time.Duration, call func()) {
 	for {
-		wait := interval
-		if isAligned {
-			wait = pause.Aligned(r.clock.Now(), interval)
-		}
-
-		if !pause.For(r.ctx, wait) || r.callAndWait(r.ctx, call) != nil {
+		if !pause.For(r.ctx, untilNext(r.clock.Now())) || r.callAndWait(r.ctx, call) != nil {
 			return
 		}
 	}
