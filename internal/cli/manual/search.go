@@ -92,20 +92,27 @@ func matchSection(s section, patterns []*regexp.Regexp) (match, bool) {
 var (
 	startsWithLetter = regexp.MustCompile(`^\w`)
 	endsWithLetter   = regexp.MustCompile(`\w$`)
+	// englishEnding leaves at least four letters, so that "use" does not find "us", nor "ring" find "r".
+	englishEnding = regexp.MustCompile(`^(\w{4,}?)(?:e|e?s|ed|ing)$`)
 )
 
-// wordPattern matches a whole word in any case, also with an English ending: "drain" finds "drains", but "up" does not find "upgrade".
+// wordPattern matches a whole word in any case, also with another English ending: "prune" finds "pruning", and "drains" finds "drain".
+// But "up" does not find "upgrade". A word may be a part of a field's name, as "timeout" is of "proposeTimeout".
 // Chinese has no spaces between words, so its characters match anywhere.
 func wordPattern(word string) *regexp.Regexp {
-	pattern := regexp.QuoteMeta(strings.ToValidUTF8(word, "\uFFFD"))
-	if startsWithLetter.MatchString(word) {
-		pattern = `\b` + pattern
-	}
+	word = strings.ToLower(strings.ToValidUTF8(word, "\uFFFD"))
+
+	ending := ""
 	if endsWithLetter.MatchString(word) {
-		pattern += `(?:e?s|e?d|ing)?\b`
+		word = englishEnding.ReplaceAllString(word, "$1")
+		ending = `(?:e|e?s|e?d|ing)?(?-i:\b|[A-Z][a-z])`
+	}
+	if !startsWithLetter.MatchString(word) {
+		return regexp.MustCompile("(?i)" + regexp.QuoteMeta(word) + ending)
 	}
 
-	return regexp.MustCompile("(?i)" + pattern)
+	first, rest := word[:1], regexp.QuoteMeta(word[1:])
+	return regexp.MustCompile(`(?:\b(?i:` + first + ")|[a-z]" + strings.ToUpper(first) + ")(?i)" + rest + ending)
 }
 
 var (

@@ -17,9 +17,9 @@ func isSearchResult(text string) bool { return strings.HasPrefix(text, "manual "
 func TestSearchSelectsAndOrders(t *testing.T) {
 	var sections []section
 	for page, text := range map[string]string{
-		"guide": "# Guide\nAn upgrade takes [time](lost-disk.md).\n" +
+		"guide": "# Guide\nAn upgrade of a GROUP or UPLINK takes [time](lost-disk.md).\n" +
 			"## Limits\nSend up to ten, or up to 20 with `--host`.\n" +
-			"## Back up a lost disk\nIt drains.\n" +
+			"## Back up a lost disk\nIt drains, after pruning and a `proposeTimeout`.\n" +
 			"## posnet up\nA disk is\nlost.\n" +
 			"## Limits\n```sh\n# Bookmarks\n```\n",
 		"guide.zh-CN": "# 指南\n运行 up 之后，验证\n者开始投票。\n",
@@ -37,6 +37,11 @@ func TestSearchSelectsAndOrders(t *testing.T) {
 		"--host":    {"limits"},
 		"验证者":       {"指南"},
 		"up drain":  {"back-up-a-lost-disk"},
+		"bookmarks": {"limits-1"},
+		"upgrades":  {"guide"},
+		"prune":     {"back-up-a-lost-disk"},
+		"timeout":   {"back-up-a-lost-disk"},
+		"propose":   {"back-up-a-lost-disk"},
 		"grade":     nil,
 		"u.":        nil,
 	} {
