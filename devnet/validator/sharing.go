@@ -14,11 +14,9 @@ import (
 const crowdedNodesPerCore = 8
 
 // A timer may be late by its slack. Without any, the monitor thread of each Go runtime wakes up every 70 µs, which
-// takes a tenth of the processor time with four nodes, and a sixth with fifty.
-const (
-	sharedTimerSlack  = time.Millisecond
-	crowdedTimerSlack = 4 * time.Millisecond
-)
+// takes a tenth of the processor time with four nodes, and a sixth with fifty. The slack grows with the nodes per core,
+// so that the monitors of one core together wake up at most once in this time. Blocks slow down more than that.
+const timerSlackPerNode = 500 * time.Microsecond
 
 // scheduling is how the kernel runs the processes of a network.
 type scheduling struct {
@@ -58,12 +56,10 @@ func (s hostShare) start(cmd *exec.Cmd, start func() error) error {
 
 // scheduling returns false if each node can have a core of its own.
 func (s hostShare) scheduling() (tuning scheduling, isNeeded bool) {
-	switch {
-	case s.nodes >= crowdedNodesPerCore*s.cores:
-		return scheduling{timerSlack: crowdedTimerSlack, isBatch: true}, true
-	case s.nodes > s.cores:
-		return scheduling{timerSlack: sharedTimerSlack}, true
-	default:
+	if s.nodes <= s.cores {
 		return scheduling{}, false
 	}
+
+	slack := timerSlackPerNode * time.Duration(s.nodes) / time.Duration(s.cores)
+	return scheduling{timerSlack: slack, isBatch: s.nodes >= crowdedNodesPerCore*s.cores}, true
 }
