@@ -41,6 +41,16 @@ func TestIdleLargeNetworkWithRelease(t *testing.T) {
 	// A new and an old node miss a block, and must learn of it on an idle chain.
 	n.program().MustRun(t, "fault", "cut", ":new", ":old")
 	n.program().MustRun(t, "mint", "dev0", "1")
+
+	// A changed status is sent within two seconds, and is lost. So only a repeated one can show a peer's height.
+	time.Sleep(5 * time.Second)
+	for _, name := range []string{"new", "old"} {
+		status, err := (&network{url: n.nodeURL(t, name)}).dial(t).Status(t.Context())
+		check(t, err)
+		if status.Height != 0 {
+			t.Fatalf("%s has got the block despite the fault", name)
+		}
+	}
 	n.program().MustRun(t, "fault", "clear")
 
 	for _, name := range []string{"new", "old"} {
