@@ -134,7 +134,7 @@ func (m *Mesh) connect(ctx context.Context, address string, connected func()) (*
 
 			connected()
 			stop = context.AfterFunc(ctx, func() { c.Close() })
-			l = m.newLink(&conn{Conn: withDirectCalls(c)}, false)
+			l = m.newLink(&conn{Conn: c}, false)
 			return l.conn, nil
 		},
 	}

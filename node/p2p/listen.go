@@ -192,5 +192,5 @@ func (g *pendingLimiter) Accept() (net.Conn, error) {
 		c.Close()
 		g.onReject(c.RemoteAddr())
 	}
-	return &conn{Conn: withDirectCalls(c), acceptedAt: time.Now(), pending: g.pending.Take(c.RemoteAddr().String(), 1, reject)}, nil
+	return &conn{Conn: c, acceptedAt: time.Now(), pending: g.pending.Take(c.RemoteAddr().String(), 1, reject)}, nil
 }

@@ -6,7 +6,6 @@ import (
 	"net"
 	"strings"
 	"sync"
-	"syscall"
 	"testing"
 	"time"
 
@@ -228,7 +227,7 @@ func TestNoDelay(t *testing.T) {
 	waitAllUp(t, nodes)
 	for _, kind := range linkKinds {
 		for i, node := range nodes {
-			c := node.activeLink(nodes[1-i].key, kind).conn.Conn.(syscall.Conn)
+			c := node.activeLink(nodes[1-i].key, kind).conn.Conn.(*net.TCPConn)
 			if !noDelay(t, c) {
 				t.Errorf("the %v link of node-%d gathers small messages (TCP_NODELAY is off)", kind, i)
 			}

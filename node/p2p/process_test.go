@@ -65,7 +65,7 @@ func TestKilledProcessIsDetected(t *testing.T) {
 	}
 }
 
-func noDelay(t *testing.T, c syscall.Conn) bool {
+func noDelay(t *testing.T, c *net.TCPConn) bool {
 	t.Helper()
 	raw, err := c.SyscallConn()
 	if err != nil {
