@@ -6,10 +6,13 @@ import (
 	"os/exec"
 	"strings"
 	"testing"
+
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 func TestNodesThatShareCoresGetTimerSlack(t *testing.T) {
 	const file = "/proc/self/timerslack_ns"
+	suitetest.DependOnSources(t, "devnet/validator")
 
 	inherited, err := os.ReadFile(file)
 	if err != nil {
