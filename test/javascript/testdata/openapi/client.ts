@@ -30,6 +30,7 @@ async function mint(api: Client<paths>) {
   const proof = await ok(api.POST("/proof", { body: { id } }));
   const balance = await ok(api.POST("/balance", { body: { account, minHeight: proof.response.height } }));
   const block = await ok(api.POST("/block", { body: { height: proof.response.height } }));
+  await ok(api.POST("/rounds", { body: { height: proof.response.height } }));
 
   const item = block.response.items?.[proof.response.index];
   const amount = item && (item.type === undefined || item.type === "transfer") ? item.amount : 0;
@@ -57,6 +58,7 @@ async function read(api: Client<paths>) {
   await ok(api.POST("/validators"));
   await ok(api.POST("/handovers"));
   await ok(api.POST("/draw"));
+  await ok(api.POST("/rounds"));
   await ok(api.POST("/stakes"));
   await ok(api.POST("/staking"));
   await ok(api.POST("/delegations", { body: { account } }));
