@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/clock"
+	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/peers"
 	"github.com/posnet/posnet/node/types"
@@ -80,7 +81,7 @@ func (c *Client) find(block types.Hash) *fetch {
 
 // Fetch requests the missing records of a proposal, from its proposer first, then from other peers in
 // turn. It does not request records that are about to enter the pool. The error means that no peer
-// has the records, or that they do not fit a block.
+// has sent the records (errdefs.NotFound), or that they do not fit a block.
 func (c *Client) Fetch(p *types.Proposal, missing []types.Hash) error {
 	f := c.start(p, missing)
 	if f.bytes > types.MaxBlockBytes {
@@ -93,7 +94,7 @@ func (c *Client) Fetch(p *types.Proposal, missing []types.Hash) error {
 		return nil
 	}
 	if f.requests == maxRequests {
-		return fmt.Errorf("no peer has %d of its %d records", len(missing), len(p.RecordIDs))
+		return errdefs.NotFound.Errorf("no peer has sent %d of its %d records", len(missing), len(p.RecordIDs))
 	}
 	f.requests++
 	responseBytes := min(len(missing)*(typicalRecordBytes+c.MaxDataBytes), types.MaxBlockBytes)

@@ -308,6 +308,8 @@ func (c roundCheck) checkNilReason() error {
 		isTrue = c.PassMs != nil || c.hasLeft(proposer) || len(c.Unrecorded) > 0
 	case message.NilLocked:
 		isTrue = c.Lock != nil || c.process.diskLost
+	case message.NilUnchecked:
+		isTrue = c.Detail == "" && (len(c.Proposals) > 0 || len(c.Unrecorded) > 0)
 	case message.NilInvalidBlock:
 		isTrue = c.Detail != "" || c.hasForged[proposer] || len(c.Proposals) != 1 || len(c.Unrecorded) > 0
 	case message.NilSuspended:

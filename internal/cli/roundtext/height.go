@@ -149,6 +149,7 @@ var nilReasons = map[message.NilReason]string{
 	message.NilOthers:       "the prevotes left no quorum for a block",
 	message.NilNotConnected: "the proposer was not connected",
 	message.NilPassed:       "the proposer had no block, or was in a later round",
+	message.NilUnchecked:    "no peer sent it the records of the block",
 	message.NilInvalidBlock: "the block was invalid",
 	message.NilLocked:       "it was locked on another block",
 	message.NilSuspended:    "it had just started, and could vote only after its peers had confirmed that it was up to date",

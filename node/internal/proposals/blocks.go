@@ -11,6 +11,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/clock"
 	"github.com/posnet/posnet/node/consensus"
+	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/internal/duties"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/peers"
@@ -189,7 +190,13 @@ func (b *Blocks) retry(p *types.Proposal) {
 func (b *Blocks) reject(p *types.Proposal, reason error) []consensus.Event {
 	b.Client.Cancel(p.Block())
 	b.OnRejected(p, reason)
-	b.Logger.Warn("proposed block is invalid", "peer", p.Validator.Short(), "height", p.Height, "round", p.Round, "error", reason)
+
+	event := "proposed block is invalid"
+	if errdefs.KindOf(reason) == errdefs.NotFound {
+		event = "cannot check the proposed block"
+	}
+	b.Logger.Warn(event, "peer", p.Validator.Short(), "height", p.Height, "round", p.Round, "error", reason)
+
 	return []consensus.Event{consensus.BlockChecked{Block: p.Block()}}
 }
 

@@ -2,9 +2,11 @@ package proposals
 
 import (
 	"testing"
+	"time"
 
 	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
 	"github.com/posnet/posnet/node/consensus"
+	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/internal/duties"
 	"github.com/posnet/posnet/node/internal/parttest"
 	"github.com/posnet/posnet/node/types"
@@ -41,6 +43,26 @@ func TestDecidedBlockWaitsForItsRecords(t *testing.T) {
 		b.Reset()
 		if b.IsMissing() || b.Proposal(p.Block()) != nil {
 			t.Error("the block outlasts its height")
+		}
+	})
+}
+
+// The fault may lie with this node's links, so nothing may blame the proposer.
+func TestBlockWithoutItsRecordsIsNotCalledInvalid(t *testing.T) {
+	parttest.Run(t, func(t *testing.T, n *parttest.Node) {
+		var reason error
+		b := New(Config{
+			Chain: n.Chain, Pool: n.Pool, Verifier: n.Verifier, Admission: n.Admission, System: duties.None(duties.Config{}),
+			Peers: n.Peers, Links: n, Clock: n.Clock, Logger: n.Logger, Step: n.Step, Enqueue: n.Enqueue,
+			OnRejected: func(_ *types.Proposal, err error) { reason = err },
+		})
+
+		block := n.Forged.Add(n.Forged.Transfer("anna", "ben", 1))
+		b.Check(&types.Proposal{Height: 1, Header: block.Header, RecordIDs: block.IDs(), Validator: block.Header.Proposer}, false)
+		n.Wait(time.Minute)
+
+		if errdefs.KindOf(reason) != errdefs.NotFound || n.Logged("invalid") > 0 || len(b.Rejections.List()) > 0 {
+			t.Errorf("reason %v, %d logs of an invalid block, rejections %v", reason, n.Logged("invalid"), b.Rejections.List())
 		}
 	})
 }

@@ -16,6 +16,7 @@ type facts struct {
 
 	isResumed       bool    // the node has restarted during the height
 	wasDisconnected bool    // the proposer
+	lacksRecords    bool    // of the proposed block
 	prevote         stepEnd // the end of the wait for the proposal
 	precommit       stepEnd // the end of the wait for prevotes
 }
@@ -73,6 +74,8 @@ func (f facts) explainProposal() (message.RoundReason, bool) {
 		return message.RoundNotConnected, true
 	case f.Proposals[0].AtMs > f.prevote.atMs:
 		return message.RoundLateProposal, true
+	case cause == transition.InvalidBlock && f.lacksRecords:
+		return message.RoundUnchecked, true
 	case cause == transition.InvalidBlock || f.Detail != "":
 		return message.RoundInvalidBlock, true
 	case cause == transition.Locked:

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/consensus"
+	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -68,6 +69,19 @@ var proposalFailures = map[string]failure{
 
 	"missing records": {func(f *fixture) {
 		f.lacksData = true
+		f.propose(0)
+		f.timeOut(consensus.ProposeTimer)
+		f.fail(0)
+	}, message.RoundUnchecked, "", message.NilTimeout, 1},
+
+	"records that no peer sends": {func(f *fixture) {
+		f.rejection = errdefs.NotFound.Errorf("no records")
+		f.propose(0)
+		f.fail(0)
+	}, message.RoundUnchecked, "", message.NilUnchecked, 0},
+
+	"records that no peer sends, even after the timeout": {func(f *fixture) {
+		f.lacksData, f.rejection = true, errdefs.NotFound.Errorf("no records")
 		f.propose(0)
 		f.timeOut(consensus.ProposeTimer)
 		f.fail(0)

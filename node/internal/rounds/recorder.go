@@ -9,6 +9,7 @@ import (
 	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/node/clock"
 	"github.com/posnet/posnet/node/consensus"
+	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/internal/transition"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -184,7 +185,8 @@ func (r *Recorder) AwaitProposal(timer consensus.Timer, limit time.Duration) {
 	}
 }
 
-// Reject records why a proposed block is invalid. The core checks a block that is proposed again by its first proposal.
+// Reject records why the node refuses a proposed block. The kind errdefs.NotFound means that it lacks records, so that the
+// block may be valid. The core checks a block that is proposed again by its first proposal.
 func (r *Recorder) Reject(p *types.Proposal, reason error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -195,7 +197,12 @@ func (r *Recorder) Reject(p *types.Proposal, reason error) {
 	}
 
 	for _, target := range h.rounds {
-		if target.hasProposalOf(p.Block()) && target.rejection == "" {
+		if !target.hasProposalOf(p.Block()) || target.rejection != "" {
+			continue
+		}
+
+		target.lacksRecords = errdefs.KindOf(reason) == errdefs.NotFound
+		if !target.lacksRecords {
 			target.rejection = printable.Line(reason.Error(), maxRejectionBytes)
 		}
 	}

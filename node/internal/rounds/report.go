@@ -115,6 +115,9 @@ func (v *view) report(r *round) message.Round {
 		Proposals: []message.RoundProposal{}, Timeouts: v.timeouts(r),
 		Prevotes: v.votes(r, kindPrevote, r.prevote), Precommits: v.votes(r, kindPrecommit, r.precommit),
 	}
+	if r.lacksRecords && out.Prevotes.NilReason == message.NilInvalidBlock { // the core treats both alike
+		out.Prevotes.NilReason = message.NilUnchecked
+	}
 	if r.slot.Winner != r.slot.Proposer {
 		out.Guest = r.slot.Winner
 	}
@@ -145,7 +148,8 @@ func (v *view) report(r *round) message.Round {
 func (v *view) conclude(r *round, out *message.Round) {
 	f := facts{
 		Round: out, validators: v.validators, quorum: quorum.Needed(v.validators.Total()), total: v.validators.Total(),
-		isResumed: v.isResumed, wasDisconnected: r.wasDisconnected, prevote: v.stepEnd(r.prevote), precommit: v.stepEnd(r.precommit),
+		isResumed: v.isResumed, wasDisconnected: r.wasDisconnected, lacksRecords: r.lacksRecords,
+		prevote: v.stepEnd(r.prevote), precommit: v.stepEnd(r.precommit),
 	}
 
 	// A quorum of precommits can end a round in which this node still waits for the proposal, or checks it.

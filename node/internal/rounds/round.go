@@ -74,6 +74,7 @@ type round struct {
 	lockedRound uint32
 
 	wasDisconnected  bool   // the proposer, at the start of the round or at the end of the wait for it
+	lacksRecords     bool   // the node has stopped asking its peers for records of the proposed block
 	rejection        string // why the proposed block is invalid, if the node has found that
 	prevote          choice
 	precommit        choice

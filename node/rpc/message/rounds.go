@@ -159,6 +159,7 @@ const (
 	NilOthers       NilReason = "others"       // the prevotes of the others left no quorum for a block
 	NilNotConnected NilReason = "notConnected" // the proposer was not connected
 	NilPassed       NilReason = "passed"       // the proposer had no block, or was in a later round
+	NilUnchecked    NilReason = "unchecked"    // no peer sent the records of the block
 	NilInvalidBlock NilReason = "invalidBlock"
 	NilLocked       NilReason = "locked"    // on another block
 	NilSuspended    NilReason = "suspended" // double-sign protection allowed the vote only after its step
