@@ -64,6 +64,7 @@ func TestStockNodes(t *testing.T) {
 		trees[releasetest.V030] = releasetest.Source(t, releasetest.V030)
 		trees[releasetest.V040] = releasetest.Source(t, releasetest.V040)
 		trees[releasetest.V050] = releasetest.Source(t, releasetest.V050)
+		trees[releasetest.V060] = releasetest.Source(t, releasetest.V060)
 	}
 
 	for name, tree := range trees {

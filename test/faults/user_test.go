@@ -64,6 +64,7 @@ func TestRandomUser(t *testing.T) {
 	installNode(t, programs, releasetest.V030)
 	installNode(t, programs, releasetest.V040)
 	installNode(t, programs, releasetest.V050)
+	installNode(t, programs, releasetest.V060)
 	installNode(t, programs, releasetest.Latest().Commit)
 
 	first := cmp.Or(*seed, 1) // the timing varies each run; make random-user draws new seeds
@@ -142,7 +143,10 @@ func newUser(t *testing.T, seed uint64) *user {
 	u := &user{checker: &checker{monitor: m, refuted: map[string]bool{}}, random: random, ports: ports, volumes: map[string]string{}}
 
 	// The releases take turns, so that even a run of few seeds has all.
-	releases := []string{"", releasetest.V020, releasetest.Latest().Commit, "", releasetest.V030, "", releasetest.V040, "", releasetest.V050, ""}
+	releases := []string{
+		"", releasetest.V020, releasetest.Latest().Commit, "", releasetest.V030, "", releasetest.V040, "",
+		releasetest.V050, "", releasetest.V060, "",
+	}
 	u.release = releases[seed%uint64(len(releases))]
 
 	t.Cleanup(func() {

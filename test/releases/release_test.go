@@ -22,9 +22,11 @@ import (
 // testedReleases returns the latest release, after those whose clients differ from it. The third release cannot decode
 // the field "excused", while 0.2.0 needs it to verify a block. 0.3.0 takes the time of a record from its own clock.
 // 0.4.0 does not count reverts. 0.5.0 does not name the chain in its requests, and does not expect backfill.
+// The bookmarks of 0.6.0 name no block.
 func testedReleases() (releases []release) {
 	commits := []string{
-		releasetest.Third, releasetest.V020, releasetest.V030, releasetest.V040, releasetest.V050, releasetest.Latest().Commit,
+		releasetest.Third, releasetest.V020, releasetest.V030, releasetest.V040, releasetest.V050, releasetest.V060,
+		releasetest.Latest().Commit,
 	}
 
 	for _, r := range releasetest.All() {

@@ -62,10 +62,10 @@ var firstWithKind = map[string]string{
 	hostsKind:       V040,
 	checkpointsKind: V050,
 	moveKind:        V050,
-	backfillKind:    "1aa9e802",
-	bookmarksKind:   "1aa9e802",
-	resetKind:       "1aa9e802",
-	lockKind:        "1aa9e802",
+	backfillKind:    V060,
+	bookmarksKind:   V060,
+	resetKind:       V060,
+	lockKind:        V060,
 }
 
 func releasesWithKind(kind string) []Release {

@@ -62,7 +62,7 @@ type Release struct {
 	ProtocolVersion uint32 // the newest one that it implements
 }
 
-// The commits of the releases with a behavior that later ones lack. docs/reference/releases.md lists them.
+// The commits of the releases, each with a behavior that sets it apart. docs/reference/releases.md lists them.
 const (
 	First  = "8bc7d42"  // has disk format 4, and neither snapshots nor a key store
 	Second = "f1d728b"  // the last one without staking
@@ -72,6 +72,7 @@ const (
 	V040   = "b91c5de4" // the last one whose nodes and clients do not count reverts
 	V050   = "9fc12f03" // the last one whose nodes do not backfill, and whose clients know no bookmarks
 	V060   = "1aa9e802" // the last one whose nodes notice only at a tick that time has made their rule true
+	V070   = "cd8aacb8" // the first one whose nodes backfill draws, and whose bookmarks name a block
 )
 
 // All returns the releases, the oldest first. The tests of this package list the files that a new row needs.
@@ -85,6 +86,7 @@ func All() []Release {
 		{Commit: V040, Version: "0.4.0", ProtocolVersion: 3},
 		{Commit: V050, Version: "0.5.0", ProtocolVersion: 3},
 		{Commit: V060, Version: "0.6.0", ProtocolVersion: 3},
+		{Commit: V070, Version: "0.7.0", ProtocolVersion: 3},
 	}
 }
 
