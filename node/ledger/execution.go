@@ -132,8 +132,12 @@ func checkNonce(key types.PublicKey, nonce, next uint64) error {
 	return nil
 }
 
+// openAccountError advises another network, because changing ledger.openAccounts would delete the chain of this one.
 func openAccountError(field string, a types.Account) error {
-	return forbid(field, "is %s, an open account: this network has keyed accounts only (64 hex digits)", a)
+	const remedy = "use one of those, or a network with ledger.openAccounts: " +
+		"on a laptop, stop this network and run posnet up --sample classroom"
+
+	return forbid(field, "is %s, an open account: this network has keyed accounts only (64 hex digits): %s", a, remedy)
 }
 
 // markApplied records the nonce or the id as used.

@@ -63,6 +63,10 @@ func wantRejected(r types.VerifiedRecord, want string) step    { return step{rec
 func wantForbidden(r types.VerifiedRecord, want string) step   { return step{r, want, true, false} }
 func wantNotYetValid(r types.VerifiedRecord, want string) step { return step{r, want, false, true} }
 
+// noOpen follows the account in the error of a network without open accounts.
+const noOpen = ", an open account: this network has keyed accounts only (64 hex digits): " +
+	"use one of those, or a network with ledger.openAccounts: on a laptop, stop this network and run posnet up --sample classroom"
+
 func disableOpenAccounts(g *genesis.Genesis) {
 	g.Params.OpenAccounts = false
 	g.Accounts = g.Accounts[:1]
@@ -70,7 +74,6 @@ func disableOpenAccounts(g *genesis.Genesis) {
 
 func TestTransfers(t *testing.T) {
 	openDave, openCarol := open(dave), open(carol)
-	const noOpen = ", an open account: this network has keyed accounts only (64 hex digits)"
 	for _, sc := range []scenario{
 		{name: "balance of a keyed sender", steps: []step{
 			wantRejected(pay(keyed(carol), keyed(dave), 21, 0), "amount is 21: the sender has 20"),
