@@ -106,7 +106,13 @@ func omitFeatures(releases []*surface, prefix string) {
 
 // breaks returns the incompatible changes from a release to a tree.
 func (s *surface) breaks(tree *surface) []string {
-	all := append(packageBreaks(s.packages, tree.packages), s.features.breaks(tree.features)...)
+	all := s.features.breaks(tree.features)
+	for _, change := range packageChanges(s.packages, tree.packages) {
+		if !change.Compatible {
+			all = append(all, change.Message)
+		}
+	}
+
 	slices.Sort(all)
 	all = slices.Compact(all)
 

@@ -12,6 +12,7 @@ import (
 	"os/signal"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -70,13 +71,19 @@ func run() error {
 	if err != nil {
 		return err
 	}
-	if !*withNPM {
-		omitFeatures(releases, "npm ")
+	allowed, err := readAdditions(additionsFile)
+	if err != nil {
+		return err
 	}
-	if !*withPython {
-		omitFeatures(releases, "python ")
+
+	for prefix, isRead := range map[string]bool{"npm ": *withNPM, "python ": *withPython} {
+		if !isRead {
+			omitFeatures(releases, prefix)
+			allowed = slices.DeleteFunc(allowed, func(name string) bool { return strings.HasPrefix(name, prefix) })
+		}
 	}
-	return check(os.Stdout, releases, tree)
+
+	return errors.Join(check(os.Stdout, releases, tree), checkAdditions(os.Stdout, releases[0], tree, allowed))
 }
 
 // readTree returns the interfaces of a source tree. It builds the programs into the directory work.

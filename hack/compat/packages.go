@@ -50,13 +50,14 @@ func publicPackages(ctx context.Context, source string) (map[string]*types.Packa
 	return public, nil
 }
 
-// packageBreaks returns the incompatible changes of public packages, and of the types that they expose. It can return
-// a change several times.
-func packageBreaks(release, tree map[string]*types.Package) []string {
-	var breaks []string
-	report := func(p *types.Package, messages ...string) {
-		for _, message := range messages {
-			breaks = append(breaks, strings.ReplaceAll("package "+p.Path()+": "+message, modulePrefix, ""))
+// packageChanges returns the changes of public packages, and of the types that they expose. It can return a change
+// several times.
+func packageChanges(release, tree map[string]*types.Package) []apidiff.Change {
+	var all []apidiff.Change
+	report := func(p *types.Package, changes ...apidiff.Change) {
+		for _, change := range changes {
+			change.Message = strings.ReplaceAll("package "+p.Path()+": "+change.Message, modulePrefix, "")
+			all = append(all, change)
 		}
 	}
 
@@ -72,24 +73,31 @@ func packageBreaks(release, tree map[string]*types.Package) []string {
 
 	for path, old := range release {
 		if tree[path] == nil {
-			report(old, "removed")
+			report(old, apidiff.Change{Message: "removed"})
 			continue
 		}
 
-		report(old, incompatibleChanges(pair[*types.Package]{old, tree[path]})...)
+		report(old, apidiff.Changes(old, tree[path]).Changes...)
+	}
+
+	for path, current := range tree {
+		if release[path] == nil {
+			report(current, apidiff.Change{Message: "added", Compatible: true})
+		}
 	}
 
 	for both, byPlace := range exposed.types {
-		report(both.old, typeBreaks(both, byPlace)...)
+		report(both.old, typeChanges(both, byPlace)...)
 	}
 
 	// apidiff ignores tags, but they name the fields of responses and files.
 	for field, name := range exposed.jsonNames {
 		if name.old != "" && name.old != "-" && name.current != name.old {
-			report(field.packages.old, fmt.Sprintf("%s: JSON name changed from %q to %q", field.name, name.old, name.current))
+			message := fmt.Sprintf("%s: JSON name changed from %q to %q", field.name, name.old, name.current)
+			report(field.packages.old, apidiff.Change{Message: message})
 		}
 	}
-	return breaks
+	return all
 }
 
 func isInternal(path string) bool { return strings.Contains(path+"/", "/internal/") }
@@ -102,21 +110,11 @@ func followMove(p pair[*types.Package]) {
 	}
 }
 
-func incompatibleChanges(p pair[*types.Package]) []string {
-	var messages []string
-	for _, change := range apidiff.Changes(p.old, p.current).Changes {
-		if !change.Compatible {
-			messages = append(messages, change.Message)
-		}
-	}
-	return messages
-}
-
-// typeBreaks compares some types of a package, and ignores its other declarations.
+// typeChanges compares some types of a package, and ignores its other declarations.
 //
 // apidiff compares whole packages, and looks into a type only if it points to the compared package. So for this call,
 // each package keeps its address, but declares nothing except an exported variable of each type.
-func typeBreaks(p pair[*types.Package], byPlace map[string]pair[types.Type]) []string {
+func typeChanges(p pair[*types.Package], byPlace map[string]pair[types.Type]) []apidiff.Change {
 	const exportedPrefix = "Exposed "
 
 	for _, emptied := range []*types.Package{p.old, p.current} {
@@ -130,9 +128,9 @@ func typeBreaks(p pair[*types.Package], byPlace map[string]pair[types.Type]) []s
 		p.current.Scope().Insert(types.NewVar(token.NoPos, p.current, exportedPrefix+name, t.current))
 	}
 
-	messages := incompatibleChanges(p)
-	for i := range messages {
-		messages[i] = strings.TrimPrefix(messages[i], exportedPrefix)
+	changes := apidiff.Changes(p.old, p.current).Changes
+	for i := range changes {
+		changes[i].Message = strings.TrimPrefix(changes[i].Message, exportedPrefix)
 	}
-	return messages
+	return changes
 }
