@@ -7,6 +7,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -139,6 +140,27 @@ func TestReplacedPodThatStillSeemsReadyIsNotUnreachable(t *testing.T) {
 			c.wantWarnings()
 		} else {
 			c.wantWarnings(conditions.ReasonUnreachable)
+		}
+	}
+}
+
+func TestAdviceForUnreachablePodsDependsOnWhereTheOperatorRuns(t *testing.T) {
+	for _, namespace := range []string{"", "posnet-system"} {
+		c := newQuietCluster(t)
+		c.reconciler.namespace = namespace
+		c.advance(time.Minute)
+
+		validators := []string{"a", "b", "c", "d"}
+		c.poll(1, validators...)
+		for _, name := range validators {
+			c.polledNode(name).Issue = name + " does not respond: no route to host"
+		}
+		c.reconcile()
+
+		ready := meta.FindStatusCondition(c.network().Status.Conditions, v1alpha1.ConditionReady)
+		isOutside := namespace == ""
+		if ready.Reason != conditions.ReasonUnreachable || strings.Contains(ready.Message, "make deploy") != isOutside {
+			t.Errorf("an operator in the namespace %q reports %+v", namespace, ready)
 		}
 	}
 }

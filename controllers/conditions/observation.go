@@ -57,6 +57,9 @@ type Observation struct {
 
 	// HasHosts reports whether the cluster has at least that many hosts for the network. Without it, only those in use count.
 	HasHosts func(count int) bool
+
+	// IsOutsideCluster is true for an operator without a pod, whose host usually has no route to the pods.
+	IsOutsideCluster bool
 }
 
 // Issue is a problem that the user must know of.

@@ -17,9 +17,12 @@ type unreachableNodes struct {
 	stake  uint64 // of the nodes with issues
 	// recentStake is that of the nodes whose pods have just become ready. They are not reported yet.
 	recentStake uint64
+
+	isOutsideCluster bool // the operator is
 }
 
-func findUnreachable(o Observation, s stakes) (u unreachableNodes) {
+func findUnreachable(o Observation, s stakes) unreachableNodes {
+	u := unreachableNodes{isOutsideCluster: o.IsOutsideCluster}
 	for i := range o.Nodes {
 		n := &o.Nodes[i]
 		if n.Status != nil || !n.IsPodReady || o.Hibernated {
@@ -47,6 +50,11 @@ func (n *Node) isUnreachable() bool {
 func (u unreachableNodes) exist() bool { return len(u.issues) > 0 }
 
 func (u unreachableNodes) message() string {
+	if u.isOutsideCluster {
+		return `the operator runs outside the cluster, and cannot reach pods that are ready. Stop it, and run "make deploy" instead. ` +
+			"If its host has a route to the pods, check the NetworkPolicies: " + joinMessages(u.issues)
+	}
+
 	return "the operator cannot reach pods that are ready: " + joinMessages(u.issues) +
 		". If that lasts, check the NetworkPolicies and the service mesh of both namespaces"
 }
