@@ -12,7 +12,7 @@ const (
 	// keptBytes remain at each end of such a line: the beginning says what failed, and the end what to do.
 	keptBytes = 200
 
-	keepsErrorsAnnotation = "posnet.dev/keeps-errors"
+	keepsErrorsAnnotation = "keeps-errors"
 )
 
 // KeepErrors marks a command whose errors contain long text that the user must copy, such as a pending record.
