@@ -70,6 +70,7 @@ prepare_tests() {
   done
   has cc && [ -f /usr/include/stdlib.h ] || missing+=(gcc libc6-dev) # for the race detector
   has ip || missing+=(iproute2)
+  has nc || missing+=(netcat-openbsd)
   has pkill || missing+=(procps)
   has chromium || has google-chrome || missing+=(chromium)
   /usr/bin/python3 -c 'import cryptography' 2>/dev/null || missing+=(python3-cryptography)

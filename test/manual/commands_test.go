@@ -29,13 +29,18 @@ type documentedCommand struct {
 	shown string // its output, if the page has it
 }
 
-// readCommands returns the commands of a page. In a console block, the output follows each "$ posnet". After an sh
-// block, the next block of the section is the output of the last command, if it is a text block.
-func readCommands(t *testing.T, page string) (commands []documentedCommand) {
+// readCommands returns the commands of a page.
+func readCommands(t *testing.T, page string) []documentedCommand {
 	t.Helper()
 
+	return parseCommands(readText(t, page))
+}
+
+// parseCommands returns the commands of a text. In a console block, the output follows each "$ posnet". After an sh
+// block, the next block of the section is the output of the last command, if it is a text block.
+func parseCommands(text string) (commands []documentedCommand) {
 	followsCommand := false
-	for _, block := range blockOrHeading.FindAllStringSubmatch(readText(t, page), -1) {
+	for _, block := range blockOrHeading.FindAllStringSubmatch(text, -1) {
 		language, content := block[1], block[2]
 
 		switch {
@@ -85,7 +90,7 @@ func TestCommands(t *testing.T) {
 			if err := os.CopyFS(filepath.Join(dir, "config", "samples"), samples.Files); err != nil {
 				t.Fatal(err)
 			}
-			runPage(t, docsDir+page, dir, least)
+			runPage(t, page, readCommands(t, docsDir+page), dir, least)
 		})
 	}
 }
@@ -109,10 +114,9 @@ func TestTroubleshootingCommands(t *testing.T) {
 }
 
 // runPage runs the commands of a page, which must have at least so many.
-func runPage(t *testing.T, page, dir string, least int) {
+func runPage(t *testing.T, page string, commands []documentedCommand, dir string, least int) {
 	t.Helper()
 
-	commands := readCommands(t, page)
 	if len(commands) < least {
 		t.Errorf("%s has %d posnet commands, want at least %d", page, len(commands), least)
 	}

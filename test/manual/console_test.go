@@ -43,12 +43,19 @@ func TestLineConsole(t *testing.T) {
 	defer conn.Close()
 	conn.SetDeadline(time.Now().Add(await.Timeout))
 
-	for line := range strings.SplitSeq(strings.TrimSpace(dialogue[1]), "\n") {
+	playDialogue(t, dialogue[1], conn, conn)
+}
+
+// playDialogue types the numbers of a dialogue with the console, and waits for its other text.
+func playDialogue(t *testing.T, dialogue string, screen io.Reader, keyboard io.Writer) {
+	t.Helper()
+
+	for line := range strings.SplitSeq(strings.TrimSpace(dialogue), "\n") {
 		if typed := typedLine.FindStringSubmatch(line); typed != nil {
-			awaitText(t, conn, typed[1])
-			io.WriteString(conn, typed[2]+"\n")
+			awaitText(t, screen, typed[1])
+			io.WriteString(keyboard, typed[2]+"\n")
 		} else if line != "" {
-			awaitText(t, conn, line)
+			awaitText(t, screen, line)
 		}
 	}
 }

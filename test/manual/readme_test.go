@@ -50,8 +50,23 @@ func TestContents(t *testing.T) {
 	}
 }
 
-// TestReadmeCommands runs the commands of the README in their order. It then repeats them with the README's manifest
-// in place of the built-in network, because a reader tries the first commands on that network, too.
+// splitReadme cuts the README at the heading of the first section that starts the sample classroom.
+func splitReadme(t *testing.T) (firstNetworks, classroom string) {
+	t.Helper()
+
+	text := readText(t, readme)
+	before, _, ok := strings.Cut(text, "posnet up --sample classroom")
+	if !ok {
+		t.Fatal("the README does not start the sample classroom")
+	}
+
+	start := strings.LastIndex(before, "\n#")
+
+	return text[:start], text[start:]
+}
+
+// TestReadmeCommands runs the commands for the first networks in their order. It then repeats them with the README's
+// manifest in place of the built-in network, because a reader tries the first commands on that network, too.
 func TestReadmeCommands(t *testing.T) {
 	t.Parallel()
 
@@ -59,6 +74,8 @@ func TestReadmeCommands(t *testing.T) {
 	if example == nil {
 		t.Fatal("the README lacks the manifest")
 	}
+
+	firstNetworks, _ := splitReadme(t)
 
 	for name, files := range map[string][]string{
 		"as written":   {"alpha.yaml"},
@@ -72,7 +89,7 @@ func TestReadmeCommands(t *testing.T) {
 				}
 			}
 
-			runPage(t, readme, dir, 3)
+			runPage(t, "README.md", parseCommands(firstNetworks), dir, 3)
 		})
 	}
 }

@@ -1,0 +1,165 @@
+package manual_test
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/posnet/posnet/internal/testkits/programtest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
+	"github.com/posnet/posnet/node/config"
+	"github.com/posnet/posnet/test/await"
+)
+
+var (
+	// shellCommand matches a line with its indented continuations.
+	shellCommand = regexp.MustCompile(`(?m)^\S.*(?:\n .*)*`)
+	assignment   = regexp.MustCompile(`^\w+=`)
+	// chainQuery matches the commands that change nothing, and can come before their block on a busy host.
+	chainQuery = regexp.MustCompile(`^posnet (block|call( pool| blocks)+)$`)
+
+	// shorterSpan leaves a busy host five seconds for the three records that must not complete the span.
+	shorterSpan = strings.NewReplacer("duration('3m')", "duration('5s')", "sleep 180", "sleep 5")
+)
+
+// TestReadmeClassroom runs the README's commands for the sample classroom with bash, Node and nc, and checks what they
+// print. Only the ports and the span differ from the text.
+func TestReadmeClassroom(t *testing.T) {
+	t.Parallel()
+	suitetest.NeedProgram(t, "node")
+	suitetest.NeedProgram(t, "nc")
+
+	r := &readmeReader{shell: shell{t: t, program: buildPosnet(t), dir: t.TempDir()}}
+	defer r.stopNetwork()
+
+	_, text := splitReadme(t)
+	blocks := blockOrHeading.FindAllStringSubmatch(shorterSpan.Replace(text), -1)
+
+	for len(blocks) > 0 {
+		language, content := blocks[0][1], blocks[0][2]
+		blocks = blocks[1:]
+
+		switch {
+		case language == "console":
+			r.runDialogue(content)
+		case language == "sh" && len(blocks) > 0 && blocks[0][1] == "text":
+			r.runScript(content, blocks[0][2])
+			blocks = blocks[1:]
+		case content != "":
+			t.Fatalf("this block is neither a dialogue nor a script followed by its output:\n%s", content)
+		}
+	}
+}
+
+// readmeReader copies commands into a terminal.
+type readmeReader struct {
+	shell
+	assignments string // repeated before each command, because each gets a new bash
+}
+
+// runScript compares the output of all commands of an sh block with the one that the README shows.
+func (r *readmeReader) runScript(script, shown string) {
+	r.t.Helper()
+
+	commands := shellCommand.FindAllString(script, -1)
+	last := commands[len(commands)-1]
+
+	var earlier strings.Builder
+	for _, command := range commands[:len(commands)-1] {
+		earlier.WriteString(r.runCommand(command))
+	}
+
+	finish := func() error {
+		output := withoutTransientNotes(earlier.String() + r.runCommand(last))
+		if !matchesShown(shown, output) {
+			return fmt.Errorf("%sprints\n%s\nbut the README shows\n%s", script, output, shown)
+		}
+
+		return nil
+	}
+
+	if chainQuery.MatchString(last) {
+		await.NoError(r.t, "the output in README.md", finish)
+	} else if err := finish(); err != nil {
+		r.t.Fatal(err)
+	}
+}
+
+func (r *readmeReader) runCommand(command string) (output string) {
+	r.t.Helper()
+
+	if strings.HasPrefix(command, "posnet up ") {
+		return r.execute(strings.TrimPrefix(command, "posnet ")) // on free ports
+	}
+	if assignment.MatchString(command) {
+		r.assignments += command + "\n"
+		return ""
+	}
+
+	ctx, cancel := context.WithTimeout(r.t.Context(), await.Timeout)
+	defer cancel()
+
+	out, err := r.bash(ctx, command).CombinedOutput()
+	if err != nil {
+		r.t.Fatalf("%s: %v\n%s", command, err, out)
+	}
+
+	return string(out)
+}
+
+// runDialogue starts the command of a console block, and ends it after the last line of the block.
+func (r *readmeReader) runDialogue(transcript string) {
+	r.t.Helper()
+
+	ctx, cancel := context.WithTimeout(r.t.Context(), await.Timeout)
+	defer cancel()
+
+	command, dialogue, _ := strings.Cut(strings.TrimPrefix(transcript, "$ "), "\n")
+	cmd := r.bash(ctx, command)
+	cmd.Stderr = r.t.Output()
+
+	keyboard, err := cmd.StdinPipe()
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	screen, err := cmd.StdoutPipe()
+	if err != nil {
+		r.t.Fatal(err)
+	}
+
+	if err := cmd.Start(); err != nil {
+		r.t.Fatal(err)
+	}
+	defer func() {
+		cancel()
+		_ = cmd.Wait() // it reports the kill
+	}()
+
+	playDialogue(r.t, dialogue, screen, keyboard)
+}
+
+// bash prepares a command with the ports of the running network. With exec, the end of ctx kills the command itself.
+func (r *readmeReader) bash(ctx context.Context, command string) *exec.Cmd {
+	r.t.Helper()
+
+	var alice struct{ Listen config.Listen }
+	file := filepath.Join(r.dir, ".posnet", "classroom", "alice", "config.json")
+	if err := json.Unmarshal([]byte(readText(r.t, file)), &alice); err != nil {
+		r.t.Fatal(err)
+	}
+
+	ports := strings.NewReplacer(
+		"localhost:9000", strings.Replace(alice.Listen.API, "127.0.0.1:", "localhost:", 1),
+		"localhost 9090", strings.Replace(alice.Listen.Console, "127.0.0.1:", "localhost ", 1),
+	)
+	path := "PATH=" + filepath.Dir(r.program) + string(os.PathListSeparator) + os.Getenv("PATH")
+	bash := programtest.Program{Path: "bash", Dir: r.dir, Env: append(programtest.Home(r.dir), path)}
+
+	return bash.Command(ctx, "-c", r.assignments+"exec "+ports.Replace(command))
+}
