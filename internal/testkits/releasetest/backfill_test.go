@@ -3,6 +3,7 @@ package releasetest
 import (
 	"errors"
 	"fmt"
+	"reflect"
 	"testing"
 
 	"github.com/posnet/posnet/client"
@@ -25,9 +26,23 @@ func TestBackfilledBlocksAreServed(t *testing.T) {
 
 		_, err := bob.Block(f.Context(), int64(missing.Height), client.BlockArgs{})
 		f.checkPruned("the missing block", err)
-		_, err = bob.Draw(f.Context(), fetched.Height, 1)
-		f.checkPruned("the draw of a backfilled block", err)
+		f.checkBackfilledDraw(bob, fetched.Height)
 	})
+}
+
+// checkBackfilledDraw compares the draw of bob with that of alice, who has executed the block.
+func (f *fixture) checkBackfilledDraw(bob *client.Client, height uint64) {
+	got, err := bob.Draw(f.Context(), height, 1)
+	if f.release == V060 { // it has fetched no seeds
+		f.checkPruned("the draw of a backfilled block", err)
+		return
+	}
+
+	var want message.Draw
+	f.decode("reported/draw.json", &want)
+	if err != nil || !reflect.DeepEqual(got, want) {
+		f.Errorf("the draw of a backfilled block is %+v, and the release reported %+v: %v", got, want, err)
+	}
 }
 
 func TestBackfillFinishes(t *testing.T) {
@@ -62,6 +77,19 @@ func (f *fixture) reportedChainOfBob() verify.Chain {
 	return reported.Chains[0]
 }
 
+// reportedExecutedFrom returns the height of the oldest block that bob has not backfilled.
+func (f *fixture) reportedExecutedFrom() uint64 {
+	if f.release == V060 { // exactly its backfilled blocks lack their seeds, and verify has counted those
+		stored := f.reportedChainOfBob()
+		return stored.From + stored.Backfilled
+	}
+
+	var reported message.Backfill
+	f.decode("reported/backfill-bob.json", &reported)
+
+	return reported.ExecutedFrom
+}
+
 // reportedPayments returns the payment that bob lacks, and the later one that he has backfilled.
 func (f *fixture) reportedPayments() (missing, fetched message.CommittedRecord) {
 	var history message.History
@@ -89,9 +117,9 @@ func (f *fixture) awaitBackfill(address string, oldest uint64) *client.Client {
 		return nil
 	})
 
-	stored := f.reportedChainOfBob()
-	if s.HeadHash != stored.HeadHash || s.Backfill.ExecutedFrom != stored.From+stored.Backfilled {
-		f.Errorf("bob is at block %s with %+v, and the release reported %+v", s.HeadHash, s.Backfill, stored)
+	head, executedFrom := f.reportedChainOfBob().HeadHash, f.reportedExecutedFrom()
+	if s.HeadHash != head || s.Backfill.ExecutedFrom != executedFrom {
+		f.Errorf("bob is at block %s with %+v, want block %s, executed from %d", s.HeadHash, s.Backfill, head, executedFrom)
 	}
 
 	return c

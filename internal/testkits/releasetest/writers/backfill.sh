@@ -39,16 +39,21 @@ await holds status '.oldest > 3'
 "$posnet" fault wipe bob &
 wipe=$!
 await at 1 holds status '.backfill.active and .oldest < .backfill.executedFrom'
-wait "$wipe"
+at 1 call status | jq .backfill >reported/backfill-bob.json
+
+# The command would wait for the end of the backfill.
+kill "$wipe"
+wait "$wipe" || true
 "$posnet" stop bob
 "$posnet" fault clear
 
 await holds status '.index.head == .height'
 call status >reported/status.json
 run history dev0 -o json >reported/history.json
+call draw "$(jq -c '{height: .records[0].height, limit: 1}' reported/history.json)" >reported/draw.json
 stop
 
 "$posnet" verify .posnet/stored/bob -o json >reported/verify-bob.json
-jq -e --slurpfile history reported/history.json '
+jq -e --slurpfile history reported/history.json --slurpfile backfill reported/backfill-bob.json '
   .chains[0] as $bob | [$history[0].records[].height] as [$second, $first]
-  | $first < $bob.from and $bob.from <= $second and $second < $bob.from + $bob.backfilled' reported/verify-bob.json
+  | $first < $bob.from and $bob.from <= $second and $second < $backfill[0].executedFrom' reported/verify-bob.json
