@@ -48,6 +48,7 @@ const (
 	moveKind  = "move"
 	resetKind = "reset"
 	lockKind  = "lock"
+	trialKind = "trial"
 )
 
 // firstWithKind has the first release with each kind of fixture. All later releases must have that kind, too.
@@ -66,6 +67,7 @@ var firstWithKind = map[string]string{
 	bookmarksKind:   V060,
 	resetKind:       V060,
 	lockKind:        V060,
+	trialKind:       V070,
 }
 
 func releasesWithKind(kind string) []Release {

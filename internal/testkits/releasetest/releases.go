@@ -53,6 +53,10 @@
 //     bookmarks.json in this chain, and reverted-bookmarks.json before the revert. The posnet command writes none.
 //   - RELEASE-reset has objects like RELEASE-move. The operator has committed a reset, and deleted two of the four claims.
 //   - RELEASE-lock continues RELEASE-move. The host of dave is lost, his claim and his old pod are gone, and his key is locked.
+//
+// From cd8aacb8 on, backfilled blocks have their draws, and bookmarks name a block. There is one more kind, with objects like
+// RELEASE-move. In RELEASE-trial, all volumes are lost, and the operator has recorded that loss. A command has requested a
+// reset, which waits because the trial cannot pull the image "mistyped".
 package releasetest
 
 // Release is a commit whose interfaces and stored data must keep working.

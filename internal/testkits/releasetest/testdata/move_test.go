@@ -1,4 +1,4 @@
-// The writers move.sh, lock.sh and reset.sh add this file to the tests of a release's package controllers.
+// The writers move.sh, lock.sh, reset.sh and trial.sh add this file to the tests of a release's package controllers.
 package controllers_test
 
 import (
@@ -144,7 +144,9 @@ func (r *testEnv) bindToLocalVolume(validator, host string) {
 func (r *testEnv) backUpWholeCluster() []unstructured.Unstructured {
 	objects := r.backUp()
 
-	for _, kind := range []string{"v1 Node", "v1 PersistentVolume", "v1 Pod", "v1 Service", "networking.k8s.io/v1 NetworkPolicy"} {
+	for _, kind := range []string{
+		"v1 Node", "v1 PersistentVolume", "v1 Pod", "v1 Service", "networking.k8s.io/v1 NetworkPolicy", "batch/v1 Job",
+	} {
 		version, name, _ := strings.Cut(kind, " ")
 		list := &unstructured.UnstructuredList{Object: map[string]any{"apiVersion": version, "kind": name + "List"}}
 		if err := r.client.List(r.t.Context(), list, client.InNamespace(r.namespace)); err != nil {
