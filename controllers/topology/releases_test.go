@@ -65,7 +65,9 @@ func findManifests(t *testing.T, source string) (files []string) {
 	tree := os.DirFS(source)
 	err := fs.WalkDir(tree, ".", func(file string, _ fs.DirEntry, err error) error {
 		isForUsers := strings.HasPrefix(file, "config/samples/") || strings.HasPrefix(file, "examples/")
-		if err != nil || !isForUsers || path.Ext(file) != ".yaml" {
+		isTemplate := strings.Contains(file, "/chart/templates/") // it is not YAML until Helm renders it
+		isManifest := path.Ext(file) == ".yaml" && !isTemplate
+		if err != nil || !isForUsers || !isManifest {
 			return err
 		}
 
