@@ -14,6 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/clock"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/p2p"
@@ -45,6 +46,7 @@ type testNode struct {
 	log            *logRecorder
 	signedMessages signedMessageLog
 	registry       prometheus.Registerer
+	engineClock    clock.Clock                    // nil: that of the system
 	handler        atomic.Pointer[messageHandler] // who takes messages; nil when down
 	configure      func(*Engine)                  // changes the engine before it runs
 }
@@ -158,7 +160,7 @@ func (n *testNode) newEngine() error {
 	text := slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: level})
 	e, err := New(Options{
 		Genesis: n.cluster.genesis, Config: &n.config, Keys: n.keys, Data: n.data, Links: n.links, Version: "test", Registry: n.registry,
-		Logger: slog.New(n.log.wrapHandler(text)).With("node", n.config.Name),
+		Clock: n.engineClock, Logger: slog.New(n.log.wrapHandler(text)).With("node", n.config.Name),
 	})
 	if n.Engine = e; e != nil {
 		n.Backend = e.Backend()
