@@ -1,8 +1,10 @@
 package endpoint
 
 import (
+	"context"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/basics/quorum"
@@ -15,7 +17,12 @@ const maxNoteBytes = 900
 
 // NoteLag writes a line if other nodes may have blocks that this one lacks. The result of a query can then be outdated.
 func (c *Connection) NoteLag(w io.Writer) {
-	if reason := lagReason(c.Node); reason != "" {
+	reason := lagReason(c.Node)
+	if reason == "" && c.isSlowed() {
+		reason = "a fault delays its messages"
+	}
+
+	if reason != "" {
 		note := fmt.Sprintf("node %s has block %d, and may lack newer ones: %s", c.Node.Name, c.Node.Height, reason)
 		fmt.Fprintln(w, printable.Line(note, maxNoteBytes))
 	}
@@ -29,9 +36,31 @@ func lagReason(s message.Status) string {
 		return s.Halt.Message
 	case !quorum.IsReached(s.OnlineStake, s.TotalStake): // a node cannot tell stopped validators from a partition
 		return fmt.Sprintf("it reaches only %d of %d stake", s.OnlineStake, s.TotalStake)
-	case nodestatus.HasDelay(s.Faults):
-		return "a fault delays its messages"
 	}
 
 	return ""
+}
+
+// isSlowed reports whether a fault delays links without which the node may reach no quorum.
+func (c *Connection) isSlowed() bool {
+	if !nodestatus.HasDelay(c.Node.Faults) {
+		return false
+	}
+
+	ctx, cancel := context.WithTimeout(context.Background(), remedyTimeout)
+	defer cancel()
+
+	set, err := c.Validators(ctx, 0)
+	if err != nil {
+		return true
+	}
+
+	promptStake := c.Node.OnlineStake
+	for _, v := range set.Validators {
+		isDelayed := func(l message.LinkFault) bool { return l.Validator == v.Name && l.Delay > 0 }
+		if v.Online && slices.ContainsFunc(c.Node.Faults.Links, isDelayed) {
+			promptStake -= min(promptStake, v.EffectiveStake)
+		}
+	}
+	return !quorum.IsReached(promptStake, c.Node.TotalStake)
 }
