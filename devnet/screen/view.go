@@ -174,9 +174,14 @@ func worstCondition(s *watch.Snapshot) (string, time.Time) {
 		v1alpha1.ConditionValidatorBanned, v1alpha1.ConditionValidatorJailed, v1alpha1.ConditionProgressing,
 	} {
 		for _, c := range s.Status.Conditions {
-			if c.Type == severe && c.Status == metav1.ConditionTrue {
-				return c.Message, c.LastTransitionTime.Time
+			if c.Type != severe || c.Status != metav1.ConditionTrue {
+				continue
 			}
+
+			if c.Type == v1alpha1.ConditionDiverged {
+				c.Message += fmt.Sprintf(`: to start a new chain, run "posnet reset%s"`, s.Flags)
+			}
+			return c.Message, c.LastTransitionTime.Time
 		}
 	}
 	return "", time.Time{}
