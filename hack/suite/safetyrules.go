@@ -48,6 +48,7 @@ var safetyRules = []string{
 	"internal/cli/test/verdict.go",
 	// A chain is ready, fair and valid.
 	"internal/cli/chain/health.go",
+	"internal/cli/chain/fork_verdict.go",
 
 	// On a laptop, a validator's process starts, stops or restarts, its data is wiped, and its lost keys are given up.
 	"devnet/internal/lifecycle",

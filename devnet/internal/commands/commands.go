@@ -139,7 +139,19 @@ func (c *Commands) Handlers() localnet.Handlers {
 		Mine:        c.miner.mine,
 		Checkpoints: checkpoints,
 		Attach:      attachments.attach,
+		Exits:       c.exits,
 	}
+}
+
+// exits is a localnet.ExitsFunc.
+func (c *Commands) exits() map[string]string {
+	reasons := map[string]string{}
+	for _, p := range c.env.network.State().Processes {
+		if p.IsSupervised && p.LastCrash != nil {
+			reasons[p.Name] = p.LastCrash.Error()
+		}
+	}
+	return reasons
 }
 
 // Info describes the network.

@@ -24,6 +24,8 @@ type ProcessState struct {
 	IsOutdated bool
 	// ExitErr is why there is no process until the next restart.
 	ExitErr error
+	// LastCrash is like ExitErr, but outlasts the restart. Only a start on purpose clears it.
+	LastCrash error
 
 	History     testrun.Process
 	Transitions []testrun.Transition // must not be modified
@@ -107,6 +109,7 @@ func (v *process) recordStart() {
 	v.update(func(s *ProcessState) {
 		s.IsSupervised = true
 		s.ExitErr = nil
+		s.LastCrash = nil
 		s.History.Instance = strconv.Itoa(v.starts)
 	})
 }
@@ -114,6 +117,7 @@ func (v *process) recordStart() {
 // recordCrash counts across starts, so that a restart on purpose cannot hide a crash just before it.
 func (v *process) recordCrash(reason error) {
 	v.update(func(s *ProcessState) {
+		s.LastCrash = reason
 		s.History.Crashes++
 		s.History.Exit = reason.Error()
 	})

@@ -1,0 +1,24 @@
+package localnet
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+)
+
+// ExitsFunc returns the reason of the last exit of each node that has exited since it was started on purpose. A node that
+// was stopped is left out.
+type ExitsFunc func() map[string]string
+
+func (f ExitsFunc) serve(*http.Request) (any, error) { return f(), nil }
+
+// Exits returns the result of the network's ExitsFunc. A network of release 0.7.0 or older reports none.
+func (n *Network) Exits(ctx context.Context) (reasons map[string]string, err error) {
+	status, body, err := n.request(ctx, http.MethodGet, "/exits", infoTimeout)
+	if err != nil || status != http.StatusOK {
+		return nil, err
+	}
+
+	err = json.Unmarshal(body, &reasons)
+	return reasons, err
+}
