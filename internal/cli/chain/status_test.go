@@ -2,6 +2,7 @@ package chain
 
 import (
 	"context"
+	"fmt"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -63,6 +64,18 @@ func TestStatusNamesAwaitedValidators(t *testing.T) {
 		var out strings.Builder
 		if err := r.print(&out, time.Now()); err != nil || strings.Contains(out.String(), "dave") != (halt == nil) {
 			t.Errorf("with the halt %v: %v\n%s", halt, err, &out)
+		}
+	}
+}
+
+func TestStatusNamesTheFirstBlockOfIncompleteCounts(t *testing.T) {
+	for _, from := range []uint64{1, 4711} {
+		r := report{Status: message.Status{Ready: true}, Fairness: message.Fairness{FromHeight: from}}
+
+		var out strings.Builder
+		err := r.print(&out, time.Now())
+		if isNamed := strings.Contains(out.String(), fmt.Sprint("block ", from)); err != nil || isNamed != (from > 1) {
+			t.Errorf("with counts from block %d: %v\n%s", from, err, &out)
 		}
 	}
 }
