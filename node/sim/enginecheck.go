@@ -22,7 +22,7 @@ const (
 func (w *Simulation) checkLimits() {
 	w.after(limitInterval, w.checkLimits)
 	if limit := maxEvents * (len(w.nodes) + len(w.clients)); w.queue.Len() > limit {
-		w.fail("%d calls are scheduled", w.queue.Len())
+		w.failRule(eventLimit, "%d calls are scheduled, want at most %d", w.queue.Len(), limit)
 	}
 	for _, n := range w.nodes {
 		if p, ok := n.process.(*engineProcess); ok && n.adversary == nil {
@@ -45,7 +45,7 @@ func (p *engineProcess) checkStateSize() {
 		p.w.fail("%s cannot read its state: %v", p.name, err)
 	}
 	if entries > limit {
-		p.w.fail("%s has a state of %d entries after block %d, want at most %d", p.name, entries, p.head, limit)
+		p.w.failRule(stateLimit, "%s has a state of %d entries after block %d, want at most %d", p.name, entries, p.head, limit)
 	}
 }
 
@@ -56,7 +56,7 @@ func (p *engineProcess) checkMetadataSize() {
 
 	participants, err := p.data.Store.MetaRange([]byte{blockmeta.KeyParticipants}, nil, limit+1)
 	if err != nil || p.w.Engines.KeepBlocks > 0 && len(participants) > limit {
-		p.w.fail("%s stores more than %d lists of participants for %d blocks: %v", p.name, limit, blocks, err)
+		p.w.failRule(metadataLimit, "%s stores more than %d lists of participants for %d blocks: %v", p.name, limit, blocks, err)
 	}
 }
 
@@ -90,7 +90,8 @@ func (p *engineProcess) checkProposalEvidence() {
 		ordered := p.w.checker.orderedSignatures
 		isFaulty := p.w.byzantine(p.w.nodesOf(e.Validator)[0]) || ordered[e.First.Signature] || ordered[e.Second.Signature]
 		if !e.Valid(p.w.networkID) || !isFaulty {
-			p.w.fail("%s reports false evidence about proposals of %s", p.name, e.Name)
+			p.w.failRule(proposalEvidenceRule, "%s reports evidence about proposals of %s, who is honest or has not signed them",
+				p.name, e.Name)
 		}
 	}
 }
@@ -100,7 +101,8 @@ func (p *engineProcess) checkBalances() {
 	for _, c := range p.w.clients {
 		balance, err := p.engine.Backend().Balance(context.Background(), c.account)
 		if want := p.w.reference.balances[c.account]; err != nil || balance.Balance != want {
-			p.w.fail("%s reports a balance of %d (%v), want %d", p.name, balance.Balance, err, want)
+			p.w.failRule(ledgerRule, "%s reports a balance of %d (%v), but the simulator's own ledger has %d",
+				p.name, balance.Balance, err, want)
 		}
 	}
 }

@@ -50,7 +50,7 @@ func (p *engineProcess) checkOldBlock(height uint64) {
 		p.w.fail("%s reports the winner %+v for the backfilled block %d: %v", p.name, winners, height, err)
 	}
 	if err := p.checkOldDraw(&block.Header); err != nil {
-		p.w.fail("%s has a wrong draw for the backfilled block %d: %v", p.name, height, err)
+		p.w.failRule(oldDrawRule, "%s has a wrong draw for the backfilled block %d: %v", p.name, height, err)
 	}
 	for _, id := range block.IDs() {
 		if found, _, ok, err := p.data.Store.RecordLocation(id); !ok || found != height {

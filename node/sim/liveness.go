@@ -137,7 +137,7 @@ func (m *livenessMode) checkQuorum(height uint64) {
 
 	signs := func(i int) bool { return w.inCore(i) || m.precommitted[i]+1 >= height }
 	if w.pools() != nil && !set.IsQuorum(w.stake(set, signs)) {
-		w.fail("block %d lets absent validators take the quorum away: the core keeps %d of %d%s",
+		w.failRule(weightRule, "block %d lets absent validators take the quorum away: the core keeps %d of %d%s",
 			height, w.stake(set, w.inCore), set.Total(), w.nodeStates())
 	}
 
@@ -155,7 +155,7 @@ func (m *livenessMode) checkPayouts(height uint64) {
 	for i, c := range m.w.clients {
 		for _, d := range pools.Delegations(c.key.Public()) {
 			if len(d.Unbonding) > 0 && d.Unbonding[0].Due <= height {
-				m.w.fail("the exit of client %d from %s is due at height %d, and unpaid after block %d",
+				m.w.failRule(payoutRule, "the exit of client %d from %s is due at height %d, and unpaid after block %d",
 					i, d.Name, d.Unbonding[0].Due, height)
 			}
 		}

@@ -68,7 +68,7 @@ func (c *paceChecker) addBlock(proposers []types.PublicKey, counts bool) {
 	budget.allowed += c.allowance(proposers)
 
 	if budget.used > budget.allowed+paceTolerance+w.ProposeTimeout {
-		w.fail("outsiders slow the chain: %d heights took %v instead of at most %v, with rounds of outsiders: %v%s",
+		w.failRule(timeoutRule, "outsiders slow the chain: %d heights took %v instead of at most %v, with rounds of outsiders: %v%s",
 			budget.heights, budget.used, budget.allowed, budget == &c.ofOutsiders, w.nodeStates())
 	}
 }

@@ -79,7 +79,8 @@ func (r *reference) applyStaking(w *Simulation, block *types.Block, minted uint6
 		}
 	}
 	if state.Minted() < minted || state.Minted() > minted+mintable {
-		w.fail("%d tokens exist after block %d, want %d to %d", state.Minted(), r.height(), minted, minted+mintable)
+		w.failRule(mintingRule, "%d tokens exist after block %d, but its mints, stake changes and reward allow %d to %d",
+			state.Minted(), r.height(), minted, minted+mintable)
 	}
 
 	for _, v := range state.Staking().Validators() {
@@ -94,7 +95,7 @@ func (r *reference) applyStaking(w *Simulation, block *types.Block, minted uint6
 	}
 
 	if err := state.CheckSupply(); err != nil {
-		w.fail("after block %d: %v", r.height(), err)
+		w.fail("CheckSupply in node/ledger/staking.go rejects the state after block %d: %v", r.height(), err)
 	}
 }
 
@@ -105,7 +106,8 @@ func (c *checker) checkBan(s *types.DoubleSign) {
 
 	isOrdered := c.orderedSignatures[s.First.Signature] || c.orderedSignatures[s.Second.Signature]
 	if node := c.w.nodesOf(s.Validator)[0]; !c.w.byzantine(node) && !isOrdered {
-		c.w.fail("the honest %s is slashed for its %s at height %d", c.w.nodes[node].name, s.Kind, s.Height)
+		c.w.failRule(banRule, "the honest %s is slashed for its %s at height %d, although it has not equivocated",
+			c.w.nodes[node].name, s.Kind, s.Height)
 	}
 }
 
@@ -119,7 +121,7 @@ func (w *Simulation) settle() {
 			return
 		}
 		if w.now > deadline {
-			w.fail("%v%s", err, w.nodeStates())
+			w.failRule(penaltyRule, "%v%s", err, w.nodeStates())
 		}
 
 		_ = (&Network{w}).Advance(time.Second) // the error is w.failure

@@ -41,7 +41,7 @@ func (c *uptimeChecker) checkBlock(block *types.Block, firstDrawn types.PublicKe
 	case signers.Certificate != nil:
 		c.count(signers, firstDrawn, hasRecovered)
 	case c.hasOutsiderCounted && w.isCoreKey(firstDrawn):
-		w.fail("the blocks of outsiders count for the uptime, but block %d of the core does not", block.Header.Height)
+		w.failRule(uptimeRule, "the blocks of outsiders count for the uptime, but block %d of the core does not", block.Header.Height)
 	}
 
 	for _, n := range w.nodes {
@@ -50,7 +50,7 @@ func (c *uptimeChecker) checkBlock(block *types.Block, firstDrawn types.PublicKe
 		c.status[n.index] = v.Status
 
 		if isNew && v.Status == staking.Jailed && !n.outside && c.untilClean[n.index] == 0 {
-			w.fail("outsiders have jailed %s, a member of the core, at height %d%s",
+			w.failRule(uptimeRule, "outsiders have jailed %s, a member of the core, at height %d%s",
 				n.name, block.Header.Height, w.nodeStates())
 		}
 	}
@@ -76,7 +76,7 @@ func (c *uptimeChecker) count(signers *types.Record, proposer types.PublicKey, h
 
 		c.untilClean[n.index] = w.Engines.staking.Downtime.WindowBlocks
 		if hasRecovered {
-			w.fail("the core lists its member %s as absent at height %d%s", n.name, signers.Height, w.nodeStates())
+			w.failRule(uptimeRule, "the core lists its member %s as absent at height %d%s", n.name, signers.Height, w.nodeStates())
 		}
 	}
 }
