@@ -168,11 +168,40 @@ func (v *view) conclude(r *round, out *message.Round) {
 		out.Message = f.describeFailure()
 	case r.number == v.committedRound:
 		out.Outcome = message.RoundCommitted
-		out.Message = f.describeCommit(v.committedStake)
+		out.Message = f.describeCommit(v.committedStake, v.lateVoters(out))
 	default:
 		out.Outcome = message.RoundAbandoned
 		out.Message = f.describeAbandoned(v.committedRound)
 	}
+}
+
+// A node commits at the quorum, so even in a healthy network the last precommits arrive after the commit. One is late only
+// if it exceeds both of these limits. The page has the same rule in roundtext.js.
+const (
+	minLateMs = 1000
+	// minLateRounds is in durations of the committed round. It raises the limit on a busy host, where everything is slow.
+	minLateRounds = 4
+)
+
+// lateVoters returns the validators whose first precommit arrived long after the commit.
+func (v *view) lateVoters(committed *message.Round) (names []string) {
+	hasWatched := v.state == message.RoundsDecided && !v.isResumed && !committed.Skipped
+	if !hasWatched {
+		return nil
+	}
+
+	commitMs := v.since(v.end)
+	limitMs := commitMs + max(minLateMs, minLateRounds*(commitMs-committed.StartMs))
+
+	hasVoted := map[string]bool{}
+	for _, vote := range committed.Precommits.Votes {
+		if vote.AtMs > limitMs && !hasVoted[vote.Validator] {
+			names = append(names, vote.Validator)
+		}
+		hasVoted[vote.Validator] = true
+	}
+
+	return names
 }
 
 func (v *view) stepEnd(c choice) stepEnd {

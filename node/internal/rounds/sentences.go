@@ -98,11 +98,7 @@ func (f facts) describeEarlyEnd() string {
 func (f facts) describeMissed() string {
 	switch {
 	case f.prevote.isReached:
-		names := strings.Join(f.Unrecorded[:min(len(f.Unrecorded), maxNames)], ", ")
-		if len(f.Unrecorded) > maxNames {
-			names += " and others"
-		}
-		return "this node dropped messages of " + names + " that were far ahead of it, and so does not know the reason"
+		return "this node dropped messages of " + formatNames(f.Unrecorded) + " that were far ahead of it, and so does not know the reason"
 	case f.isResumed:
 		return "this node restarted, and missed the round or a part of it"
 	default:
@@ -136,15 +132,18 @@ func (f facts) describeVotes() string {
 	return split
 }
 
-// describeCommit takes the stake of the certificate, which a node that has fetched the block did not see arrive.
-func (f facts) describeCommit(certified uint64) string {
+// describeCommit takes the stake of the certificate. That of the precommits differs, because they include later arrivals.
+func (f facts) describeCommit(certified uint64, lateVoters []string) string {
 	deed := " proposed"
 	if !f.Guest.IsZero() {
 		deed = " proposed for a guest"
 	}
 
-	return fmt.Sprintf("%s, and %d of %d stake committed (%d needed)",
-		f.Proposer+deed, max(certified, f.Precommits.BlockStake), f.total, f.quorum)
+	text := fmt.Sprintf("%s, and %d of %d stake committed (%d needed)", f.Proposer+deed, certified, f.total, f.quorum)
+	if len(lateVoters) > 0 {
+		text += "; precommits arrived late from " + formatNames(lateVoters)
+	}
+	return text
 }
 
 func (f facts) describeAbandoned(committed uint32) string {
@@ -169,6 +168,13 @@ func (f facts) describeWait(step consensus.Step) string {
 	default:
 		return f.describeDraw() + ", and this node waits for the proposal"
 	}
+}
+
+func formatNames(names []string) string {
+	if len(names) > maxNames {
+		return strings.Join(names[:maxNames], ", ") + " and others"
+	}
+	return strings.Join(names, ", ")
 }
 
 // formatMs returns a duration with three digits at most, such as "12 ms" or "3.04 s".
