@@ -68,11 +68,14 @@ func Repetition(blockRound uint32, r message.Rounds) (line string, isRepeated bo
 	return "", false
 }
 
+// forgottenCauses are the reasons why a node has no record of a height.
+const forgottenCauses = "it is too old, or from before the node's start, or from before a revert, which makes all nodes forget"
+
 // ExplainGap says why a response lacks some rounds of a committed block.
 func ExplainGap(r message.Rounds) string {
 	switch node := word(r.Node); {
 	case r.State == message.RoundsForgotten:
-		return node + " has forgotten this height, or started after it"
+		return node + " has forgotten this height: " + forgottenCauses
 	case r.State == message.RoundsFetched:
 		return node + " fetched this block from a peer"
 	case r.Resumed:

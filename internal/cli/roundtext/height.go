@@ -65,7 +65,7 @@ func (h *height) summary() string {
 
 	switch {
 	case h.State == message.RoundsForgotten:
-		return fmt.Sprintf("%s has no record of the rounds of block %d: it is too old, or from before the node's start", h.node, h.Height)
+		return fmt.Sprintf("%s has no record of the rounds of block %d: %s", h.node, h.Height, forgottenCauses)
 	case h.State == message.RoundsFetched && count == 0:
 		return fmt.Sprintf("%s fetched block %d from a peer, and has no record of its rounds", h.node, h.Height)
 	case h.State == message.RoundsFetched:
@@ -95,10 +95,10 @@ func (h *height) round(r message.Round) []string {
 	if r.Lock != nil {
 		add("lock", fmt.Sprintf("%s was locked on %s since round %d", h.node, r.Lock.Block.Short(), r.Lock.Round))
 	}
-	add("proposal", proposals(r)...)
+	add("proposal", h.proposals(r)...)
 
 	for _, t := range r.Timeouts {
-		add("timeout", fmt.Sprintf("of the step %s at %s", word(t.Step), formatTime(t.AtMs)))
+		add("timeout", fmt.Sprintf("of %s in the step %s at %s", h.node, word(t.Step), formatTime(t.AtMs)))
 	}
 	if reason := r.Prevotes.NilReason; reason != "" {
 		add("prevote", h.node+" voted nil: "+explainNil(reason, "a valid proposal"))
@@ -108,6 +108,19 @@ func (h *height) round(r message.Round) []string {
 	}
 
 	return slices.Concat(lines, []string{""}, h.table(r))
+}
+
+// isPartial reports whether the node was behind or restarted, so that a message that it lacks says nothing about the sender.
+// The page has the same rule in roundtext.js.
+func (h *height) isPartial(r message.Round) bool {
+	if r.Outcome == message.RoundInProgress {
+		return false
+	}
+
+	missedHeight := h.State == message.RoundsFetched || h.Resumed
+	missedRound := r.Skipped || r.Reason == message.RoundMissed
+	beganAfterQuorum := r.Precommits.QuorumMs != nil && *r.Precommits.QuorumMs < r.StartMs
+	return missedHeight || missedRound || beganAfterQuorum
 }
 
 func (h *height) span(r message.Round) string {
@@ -121,7 +134,7 @@ func (h *height) span(r message.Round) string {
 	}
 }
 
-func proposals(r message.Round) (texts []string) {
+func (h *height) proposals(r message.Round) (texts []string) {
 	for _, p := range r.Proposals {
 		text := fmt.Sprintf("%s at %s", p.Block.Short(), formatTime(p.AtMs))
 		if p.ValidRound != nil {
@@ -138,7 +151,7 @@ func proposals(r message.Round) (texts []string) {
 		return append(texts, fmt.Sprintf("%s passed at %s", word(r.Proposer), formatTime(*r.PassMs)))
 	case len(texts) > 0:
 		return texts
-	case slices.Contains(r.Unrecorded, r.Proposer):
+	case h.isPartial(r) || slices.Contains(r.Unrecorded, r.Proposer):
 		return []string{"unknown"}
 	default:
 		return []string{"none has arrived"}

@@ -113,6 +113,27 @@ func TestIncompleteRecordSaysSo(t *testing.T) {
 	}
 }
 
+func TestNodeThatWasBehindBlamesNoValidator(t *testing.T) {
+	for name, fallBehind := range map[string]func(*message.Rounds){
+		"fetched":   func(r *message.Rounds) { r.State = message.RoundsFetched },
+		"restarted": func(r *message.Rounds) { r.Resumed = true },
+		"skipped":   func(r *message.Rounds) { r.Rounds[0].Skipped = true },
+		"missed":    func(r *message.Rounds) { r.Rounds[0].Reason = message.RoundMissed },
+		"overtaken": func(r *message.Rounds) { r.Rounds[0].Precommits.QuorumMs = new(-5.0) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := example()
+			r.State = message.RoundsDecided
+			r.Rounds[0].Outcome = message.RoundFailed
+			r.Rounds[0].Proposals = nil
+			wantMatches(t, Format(r), `^  grace +10 +- +-$`, `^  QUORUM +47 +not reached`, `^  proposal +none`)
+
+			fallBehind(&r)
+			wantMatches(t, Format(r), `^  grace +10 +\? +\?$`, `^  QUORUM +47 +not seen`, `^  proposal +unknown`)
+		})
+	}
+}
+
 func TestTextFitsATerminal(t *testing.T) {
 	r := example()
 	r.Validators[0].Name = "validator-number-100"

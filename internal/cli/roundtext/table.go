@@ -30,7 +30,8 @@ func (h *height) legend() []string {
 		return nil
 	}
 
-	lines := wrap("", fmt.Sprintf("Times count from when %s began this height, by its own clock.", h.node))
+	lines := wrap("", fmt.Sprintf("Times show when a message arrived at %[1]s, and count from when %[1]s began this height. "+
+		"SUM includes the votes that arrived after the round.", h.node))
 	for _, entry := range []struct {
 		symbol  symbol
 		meaning string
@@ -39,7 +40,7 @@ func (h *height) legend() []string {
 		{symbolNil, "a vote for no block"},
 		{symbolHash, "a vote for the block with this hash"},
 		{symbolMissing, "no vote has arrived"},
-		{symbolUnknown, "unknown: " + h.node + " was behind, and dropped messages of this validator"},
+		{symbolUnknown, "unknown: " + h.node + " was behind or restarted, and may have missed the vote"},
 		{symbolRelayed, "another node relayed the vote"},
 		{symbolTwice, "the validator signed two votes, and its stake counts in both sums"},
 	} {
@@ -114,7 +115,7 @@ func (h *height) voteCells(r message.Round, votes message.RoundVotes, validator 
 	switch {
 	case len(cells) > 0:
 		return cells
-	case slices.Contains(r.Unrecorded, validator):
+	case h.isPartial(r) || slices.Contains(r.Unrecorded, validator):
 		return []string{h.use(symbolUnknown)}
 	default:
 		return []string{h.use(symbolMissing)}
@@ -147,6 +148,8 @@ func (h *height) sumCells(r message.Round, votes message.RoundVotes) (cells []st
 
 func (h *height) quorumCell(r message.Round, votes message.RoundVotes) string {
 	switch {
+	case votes.QuorumMs == nil && h.isPartial(r):
+		return "not seen"
 	case votes.QuorumMs == nil:
 		return "not reached"
 	case votes.BlockStake >= h.QuorumStake:
