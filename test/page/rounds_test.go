@@ -89,6 +89,28 @@ func TestFailedRoundsHaveTheirReasons(t *testing.T) {
 	p.check("marked-strip")
 }
 
+func TestLiveViewKeepsTheFinishedRound(t *testing.T) {
+	t.Parallel()
+
+	p, n := openSample(t, "dev")
+	p.awaitText("Any one validator may fail")
+	p.visit("rounds")
+	p.awaitText("has not begun a round")
+
+	for height := 1; height <= 2; height++ {
+		mint(t, n.Nodes[0].Dial())
+		stake := p.awaitText(fmt.Sprintf(`agree on block %d\?.* (\d+) of 100 stake committed.*Precommits`, height))[1]
+
+		p.visit("block/%d", height)
+		p.awaitText(fmt.Sprintf(`Signed by %s%%.* %[1]s of 100 stake committed`, stake))
+		p.visit("rounds")
+	}
+
+	n.Nodes[3].Stop()
+	p.awaitText(`agree on block 2\?.*Not connected: dave.*Precommits`)
+	p.checkProblems()
+}
+
 // requestCounts counts the requests of a page. It asks for the status once per second, which serves as a clock.
 type requestCounts struct{ rounds, status atomic.Int64 }
 

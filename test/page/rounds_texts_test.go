@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/node/rpc/message"
@@ -179,6 +180,99 @@ func TestRoundsSayWhatTheNodeDoesNotKnow(t *testing.T) {
 	s.click("Table")
 	s.awaitText(`dave\s+10\s+unknown\s+unknown`)
 	s.assertNoText(`Missing|dave\s+10\s+nothing arrived`)
+}
+
+func TestNodeThatWasBehindBlamesNoValidator(t *testing.T) {
+	t.Parallel()
+
+	s := newRoundsStage(t)
+	s.openIn("en")
+
+	const hasRedLane = `[...document.querySelectorAll(".lane > div > small")]
+		.some((label) => getComputedStyle(label).color === getComputedStyle(document.querySelector("summary .bad")).color)`
+
+	s.show(slowHeight(4))
+	s.assert("a silent validator is red", hasRedLane)
+
+	for name, fallBehind := range map[string]func(*message.Rounds){
+		"fetched":   func(r *message.Rounds) { r.State = message.RoundsFetched },
+		"restarted": func(r *message.Rounds) { r.Resumed = true },
+		"skipped":   func(r *message.Rounds) { r.Rounds[0].Skipped = true },
+		"missed":    func(r *message.Rounds) { r.Rounds[0].Reason = message.RoundMissed },
+		"dropped":   func(r *message.Rounds) { r.Rounds[0].Unrecorded = []string{"dave"} },
+		"overtaken": func(r *message.Rounds) { r.Rounds[0].Precommits.QuorumMs = new(-5.0) },
+	} {
+		seen := slowHeight(4)
+		fallBehind(&seen)
+		s.show(seen)
+
+		s.assert("no lane is red in the case "+name, "!"+hasRedLane)
+		s.assertNoText(`Missing|nothing arrived|no quorum`)
+	}
+}
+
+func TestSignsHaveOneMeaning(t *testing.T) {
+	t.Parallel()
+
+	s := newRoundsStage(t)
+	s.openIn("en")
+
+	seen := slowHeight(4)
+	seen.Validators[3].Name = "kim"
+	round := &seen.Rounds[0]
+	round.Proposals = []message.RoundProposal{{AtMs: 1, Block: types.Hash{1}}, {AtMs: 2, Block: types.Hash{2}}}
+	round.Prevotes.Block, round.Prevotes.BlockStake, round.Prevotes.NilStake = types.Hash{1}, 30, 0
+	round.Precommits.QuorumMs = &round.Precommits.Votes[2].AtMs
+	s.show(seen)
+
+	s.assert("two blocks have two letters, and none is the initial of a validator",
+		`new Set([..."ABCK", ...[...document.querySelectorAll(".lane .proposal")].map((e) => e.dataset.letter)]).size === 6`)
+
+	for _, place := range []string{".lanes", ".glyphs"} {
+		s.assert("a quorum for nil differs from one for a block in "+place,
+			fmt.Sprintf(`new Set([...document.querySelectorAll("%s .crossing")].map((e) => e.innerText)).size === 2`, place))
+	}
+}
+
+// The certificate of the block has only the signature of alice.
+func TestCommitCountsOnlyItsCertificate(t *testing.T) {
+	t.Parallel()
+
+	s := newRoundsStage(t)
+	s.openIn("en")
+
+	for name, tt := range map[string]struct {
+		state            message.RoundsState
+		roundMs, delayMs float64
+		isLate           bool
+	}{
+		"a healthy network":     {message.RoundsDecided, 10, 5, false},
+		"a busy host":           {message.RoundsDecided, 10, 900, false},
+		"an overloaded host":    {message.RoundsDecided, 1000, 3000, false},
+		"a delayed validator":   {message.RoundsDecided, 10, 2000, true},
+		"a delay and busy host": {message.RoundsDecided, 300, 2000, true},
+		"a fetched block":       {message.RoundsFetched, 10, 2000, false},
+	} {
+		alice, block := testchain.KeysOf("alice").Sign.Public(), types.Hash{1}
+		votes := message.RoundVotes{Stake: 100, Block: block, BlockStake: 100, QuorumMs: &tt.roundMs, Votes: []message.RoundVote{
+			{Validator: "alice", AtMs: tt.roundMs, Block: block},
+			{Validator: "dave", AtMs: tt.roundMs + tt.delayMs, Block: block},
+		}}
+
+		s.show(message.Rounds{
+			Height: 1, Node: "alice", State: tt.state, DurationMs: tt.roundMs, TotalStake: 100, QuorumStake: 67,
+			Validators: []message.RoundValidator{{Name: "alice", Key: alice, Stake: 80}, {Name: "dave", Stake: 20}},
+			Rounds: []message.Round{{
+				Proposer: "alice", Outcome: message.RoundCommitted, EndMs: tt.roundMs, Prevotes: votes, Precommits: votes,
+				Proposals: []message.RoundProposal{}, Timeouts: []message.RoundTimeout{},
+			}},
+		})
+
+		sentence := s.awaitText(`Round 0[^\n]*\n?[^\n]*stake committed[^\n]*`)[0]
+		if !strings.Contains(sentence, " 80 of 100 ") || strings.Contains(sentence, "dave") != tt.isLate {
+			t.Errorf("%s: got %q", name, sentence)
+		}
+	}
 }
 
 func TestLanesShowTheWaitAndTheOrder(t *testing.T) {

@@ -1,5 +1,5 @@
 // The picture of a round: a lane for each validator over time, and the stake that has voted.
-import { blockLetters, blockName, moment, timeSpan, voteKinds, votesOf } from "./roundtext.js";
+import { blockLetters, blockName, mayHaveMissed, moment, nameList, timeSpan, voteKinds, votesOf } from "./roundtext.js";
 import { clean, number, t } from "./text.js";
 import { timeScale } from "./timescale.js";
 import { Chart, Who, byName, colorOf, html } from "./ui.js";
@@ -61,7 +61,7 @@ function lanesOf(seen, round) {
 
     /** @type {Signal[]} */
     const signals = [v.name === round.proposer ? proposals : [], v.name === seen.node ? timeouts : [], votes].flat();
-    const absence = round.unrecorded?.includes(v.name) ? "notRecorded" : v.offline ? "offline" : "nothingArrived";
+    const absence = mayHaveMissed(seen, round, v.name) ? "notRecorded" : v.offline ? "offline" : "nothingArrived";
 
     return { ...v, absence, signals: signals.sort((a, b) => a.atMs - b.atMs) };
   });
@@ -91,19 +91,23 @@ function Lane({ lane: { key, name, stake, signals, absence }, scale, isOwn }) {
   return html`
     <div class="lane ${isOwn ? "observer" : ""}">
       <span><${Who} id=${key} name=${name} /><small>${number(stake)}</small></span>
-      <div class="${colorOf(key)} ${signals.length ? "" : "silent"}">
+      <div class="${colorOf(key)} ${signals.length ? "" : "silent"} ${absence === "notRecorded" ? "unseen" : ""}">
         ${signals.map((s, i) => html`<${Glyph} ...${s} left=${placeInLane(positions, i)} title=${title(s)} />`)}
         ${!signals.length && html`<small>${t(absence)}</small>`}
       </div>
     </div>`;
 }
 
+/** @param {{isNil?: boolean, left?: string}} props */
+const QuorumMark = ({ isNil, left }) => html`
+  <b class="crossing ${isNil ? "nil" : ""}" style=${{ left }}>${isNil ? "✕" : "✓"}</b>`;
+
 /**
  * The stake of the votes over time: a filled area for the leading block, and a line for nil.
  * @param {{seen: Rounds, round: Round, kind: VoteKind, scale: Scale}} props
  */
 function StakeCurve({ seen, round, kind, scale }) {
-  const { votes, block, nilStake, quorumMs } = votesOf(round, kind);
+  const { votes, block, blockStake, nilStake, quorumMs } = votesOf(round, kind);
   const stakes = new Map(seen.validators.map((v) => [v.name, v.stake / seen.totalStake]));
 
   /** @param {string} [value] */
@@ -112,7 +116,8 @@ function StakeCurve({ seen, round, kind, scale }) {
     .map((vote) => `H${scale.position(vote.atMs)}v${-(stakes.get(vote.validator) ?? 0)}`)
     .join("");
 
-  const quorum = quorumMs !== undefined && { left: percentage(scale.position(quorumMs)) };
+  const isNil = blockStake < seen.quorumStake;
+  const quorum = quorumMs !== undefined && { left: percentage(scale.position(quorumMs)), isNil };
 
   return html`
     <div class="lane curve">
@@ -122,7 +127,7 @@ function StakeCurve({ seen, round, kind, scale }) {
           ${block && html`<path d="M0 1${steps(block)}H1V1z" />`}
           ${nilStake > 0 && html`<path class="nil" d="M0 1${steps()}H1" />`}
         </svg>
-        ${quorum && html`<b class="crossing" style=${quorum}>✓</b>`}
+        ${quorum && html`<${QuorumMark} ...${quorum} />`}
       </div>
     </div>`;
 }
@@ -202,21 +207,30 @@ export function Lanes({ seen, round }) {
  * @param {{seen: Rounds}} props
  */
 export function LaneLegend({ seen }) {
-  const hasNil = seen.rounds.some((round) => voteKinds.some((kind) => votesOf(round, kind).nilStake > 0));
+  const steps = seen.rounds.flatMap((round) => [round.prevotes, round.precommits]);
+  const messages = [...seen.rounds.flatMap((round) => round.proposals), ...steps.flatMap((step) => step.votes)];
+
+  const hasNil = steps.some((step) => step.nilStake > 0);
+  const hasNilQuorum = steps.some((step) => step.nilStake >= seen.quorumStake);
   const hasTimeout = seen.rounds.some((round) => round.timeouts.length > 0);
+  const hasEarlyMessage = messages.some((message) => message.atMs < 0);
+  const letters = [...blockLetters(seen).values()];
+  const node = clean(seen.node);
 
   /** @type {(path: string, kind?: string) => unknown} */
   const curve = (path, kind) => html`<svg viewBox="0 0 24 16"><path class=${kind} d=${path} /></svg>`;
 
   return html`
+    <p class="notes">${t("arrivalLegend", { node })} ${hasEarlyMessage && t("earlyLegend", { node })}</p>
     <ul class="glyphs" aria-hidden="true">
       ${["proposal", ...voteKinds].map((kind) => html`<li><${Glyph} kind=${kind} />${t(`type.${kind}`)}</li>`)}
       ${hasNil && html`<li>${voteKinds.map((kind) => html`<${Glyph} kind=${kind} isNil />`)}${t("nilLegend")}</li>`}
-      ${hasTimeout && html`<li><${Glyph} kind="timeout" />${t("type.timeout")}</li>`}
-      ${blockLetters(seen).size > 1 && html`<li>${t("lettersLegend")}</li>`}
+      ${hasTimeout && html`<li><${Glyph} kind="timeout" />${t("timeoutLegend", { node })}</li>`}
+      ${letters.length > 1 && html`<li>${t("lettersLegend", { letters: nameList(letters) })}</li>`}
       <li>${curve("M0 16v-5h8V6h8V1h8v15z")}${t("areaLegend")}</li>
       ${hasNil && html`<li>${curve("M0 14h8V8h8V2h8", "nil")}${t("lineLegend")}</li>`}
-      <li><b class="crossing">✓</b>${t("quorumLegend")}</li>
+      <li><${QuorumMark} />${t("quorumLegend")}</li>
+      ${hasNilQuorum && html`<li><${QuorumMark} isNil />${t("nilQuorumLegend")}</li>`}
       <li><i class="during"></i>${t("duringLegend")}</li>
       <li><i class="pause"></i>${t("pauseLegend")}</li>
     </ul>`;

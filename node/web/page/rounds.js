@@ -7,9 +7,13 @@ import {
   RoundSentence, blockLetters, blockName, heightSummary, nameList, timeSpan, voteKinds, voteNotes, votesOf, withoutVote,
 } from "./roundtext.js";
 import { clean, number, t } from "./text.js";
-import { Card, Pending, html, useNode } from "./ui.js";
+import { Card, Pending, html, sum, useNode } from "./ui.js";
 
+/** @import { Client } from "./client.js" */
 /** @import { Round, Rounds } from "./roundtext.js" */
+
+/** @typedef {Rounds & {next?: Rounds}} Shown next is the height in progress, if it has no round yet. */
+/** @typedef {(client: Client, height?: number) => Promise<Shown>} Loader */
 
 const pollInterval = 1000; // milliseconds
 
@@ -30,13 +34,45 @@ function mayChange({ state, start, durationMs, rounds, totalStake }) {
   return lacksVotes && since(start) - durationMs < lateMessageTime;
 }
 
+/** @type {Loader} */
+const loadRounds = (client, height) => client.call("rounds", { height });
+
+/**
+ * Adds the stake of the certificate. The sum of the precommits differs, because it includes those after the commit.
+ * @type {Loader}
+ */
+async function loadWithCertificate(client, height) {
+  const seen = await loadRounds(client, height);
+  if (!seen.rounds.some((round) => round.outcome === "committed")) return seen;
+
+  // The node can lack the block. The sentence then has no number.
+  const args = { height: seen.height, items: false, certified: true };
+  const block = await client.call("block", args).catch(() => undefined);
+  const signers = new Set(block?.certificate?.signatures.map((s) => s.validator));
+
+  return { ...seen, certifiedStake: sum(seen.validators, (v) => (signers.has(v.key) ? v.stake : 0)) };
+}
+
+/**
+ * Loads the newest height that has a round, so that a finished round stays until the next one begins.
+ * @type {Loader}
+ */
+async function loadNewest(client) {
+  const next = await loadWithCertificate(client);
+  if (next.rounds.length || next.height === 1) return next;
+
+  const finished = await loadWithCertificate(client, next.height - 1);
+  return finished.rounds.length ? { ...finished, next } : next;
+}
+
 /**
  * Loads the rounds of a height, and again each second while they may change.
  * @param {number} [height] by default, the one in progress
+ * @param {Loader} [load]
  */
-export function useRounds(height) {
+export function useRounds(height, load = loadRounds) {
   const [attempt, setAttempt] = useState(0);
-  const result = useNode((client) => client.call("rounds", { height }), attempt);
+  const result = useNode((client) => load(client, height), attempt);
 
   useEffect(() => {
     const needsUpdates = result.data && (height === undefined || mayChange(result.data));
@@ -83,18 +119,18 @@ function RoundDetails({ seen, round, startsOpen }) {
     <details class="round" open=${isOpen} onToggle=${toggle}>
       <summary>
         <b class=${tone}><span aria-hidden="true">${sign}</span> ${t("round", { round: number(round.round) })}</b>
-        ${" "}<small>${timeSpan(round.endMs - round.startMs)}</small>
+        ${" "}<small>${!round.skipped && timeSpan(round.endMs - round.startMs)}</small>
         ${" "}<span><${RoundSentence} seen=${seen} round=${round} /></span>
       </summary>
       ${isOpen && parts.map((part) => html`<${part} seen=${seen} round=${round} />`)}
     </details>`;
 }
 
-/** @param {{seen: Rounds}} props */
+/** @param {{seen: Shown}} props */
 function RoundList({ seen }) {
   const { rounds } = seen;
   const node = clean(seen.node);
-  const offline = seen.validators.filter((v) => v.offline).map((v) => v.name);
+  const offline = (seen.next ?? seen).validators.filter((v) => v.offline).map((v) => v.name);
 
   const items = rounds.map((round, i) => {
     const omitted = round.round - (i ? rounds[i - 1].round + 1 : 0);
@@ -118,15 +154,15 @@ function RoundList({ seen }) {
  * @param {{height: number}} props
  */
 export function RoundsCard({ height }) {
-  const { data, error } = useRounds(height);
+  const { data, error } = useRounds(height, loadWithCertificate);
   if (!data) return html`<${Pending} error=${error} />`;
 
   return html`<${Card} title=${t("howAgreed")} lead=${heightSummary(data)}><${RoundList} seen=${data} /><//>`;
 }
 
-/** @param {{id?: string}} props Without a height, the view follows the one in progress. */
+/** @param {{id?: string}} props Without a height, the view follows the newest round. */
 export function RoundsView({ id }) {
-  const { data, error } = useRounds(id ? Number(id) : undefined);
+  const { data, error } = useRounds(id ? Number(id) : undefined, id ? loadWithCertificate : loadNewest);
   if (!data) return html`<${Heading} title=${t("howAgreed")} /><${Pending} error=${error} />`;
 
   const { height, state, rounds, validators } = data;

@@ -1,10 +1,10 @@
 // The facts of a round as sentences in the reader's language.
 import { guestName } from "./names.js";
 import { clean, hasText, number, short, t } from "./text.js";
-import { html, sum } from "./ui.js";
+import { html, initials, sum } from "./ui.js";
 
 /** @import { Responses } from "./client.js" */
-/** @typedef {Responses["rounds"]} Rounds */
+/** @typedef {Responses["rounds"] & {certifiedStake?: number}} Rounds The page adds the certificate's stake. */
 /** @typedef {Rounds["rounds"][number]} Round */
 /** @typedef {"prevote" | "precommit"} VoteKind */
 
@@ -14,6 +14,17 @@ export const voteKinds = ["prevote", "precommit"];
 /** Characters of a node's English text that are shown. */
 const maxMessageLength = 300;
 const maxNames = 6;
+
+/**
+ * A node commits at the quorum, so even in a healthy network the last precommits arrive after the commit.
+ * One is late only if it exceeds both of these limits. The second counts durations of the round, which are long on a
+ * busy host. The node has the same rule in its package rounds.
+ */
+const minLateMs = 1000;
+const minLateRounds = 4;
+
+/** The letters for blocks, in the order of their use. N, O, X and Y would read as nil, no or yes. */
+const alphabet = [..."KLMRSTUVWZQJHGFEDCBA"];
 
 /** @type {(round: Round, kind?: string) => Round["prevotes"]} */
 export const votesOf = (round, kind) => (kind === "precommit" ? round.precommits : round.prevotes);
@@ -40,18 +51,54 @@ export function nameList(names) {
 }
 
 /**
- * Returns the validators without a vote. One of whose messages this node has dropped some is unknown, not missing.
+ * Reports whether this node was behind or restarted, so that a message that it lacks says nothing about the sender.
+ * @param {Rounds} seen
+ * @param {Round} round
+ */
+function isPartial({ state, resumed }, { outcome, skipped, reason, startMs, precommits }) {
+  if (outcome === "inProgress") return false;
+
+  const missedHeight = state === "fetched" || resumed;
+  const missedRound = skipped || reason === "missed";
+  const beganAfterQuorum = (precommits.quorumMs ?? Infinity) < startMs;
+  return missedHeight || missedRound || beganAfterQuorum;
+}
+
+/**
+ * Reports whether this node may have missed messages of a validator.
+ * @type {(seen: Rounds, round: Round, name: string) => boolean | undefined}
+ */
+export const mayHaveMissed = (seen, round, name) => isPartial(seen, round) || round.unrecorded?.includes(name);
+
+/**
+ * Returns the validators whose first precommit arrived long after the commit.
+ * @param {Rounds} seen
+ * @param {Round} round
+ */
+function lateVoters({ state, resumed, durationMs }, { outcome, skipped, startMs, precommits }) {
+  const hasWatched = state === "decided" && !resumed && !skipped;
+  if (outcome !== "committed" || !hasWatched) return [];
+
+  const limitMs = durationMs + Math.max(minLateMs, minLateRounds * (durationMs - startMs));
+  const voters = new Set(precommits.votes.map((vote) => vote.validator));
+  const inTime = new Set(precommits.votes.filter((vote) => vote.atMs <= limitMs).map((vote) => vote.validator));
+
+  return [...voters].filter((name) => !inTime.has(name));
+}
+
+/**
+ * Returns the validators without a vote. One whose vote this node may have missed is unknown, not missing.
  * @param {Rounds} seen
  * @param {Round} round
  * @param {VoteKind} kind
  */
-export function withoutVote({ validators }, round, kind) {
+export function withoutVote(seen, round, kind) {
   const voters = new Set(votesOf(round, kind).votes.map((vote) => vote.validator));
-  const names = validators.map((v) => v.name).filter((name) => !voters.has(name));
+  const names = seen.validators.map((v) => v.name).filter((name) => !voters.has(name));
 
   return {
-    missing: names.filter((name) => !round.unrecorded?.includes(name)),
-    unknown: names.filter((name) => round.unrecorded?.includes(name)),
+    missing: names.filter((name) => !mayHaveMissed(seen, round, name)),
+    unknown: names.filter((name) => mayHaveMissed(seen, round, name)),
   };
 }
 
@@ -91,9 +138,8 @@ function outcomeKey(seen, round) {
   if (round.outcome === "failed") return failureKey(seen, round);
   if (round.outcome === "inProgress") return waitKey(seen, round);
 
-  // A node that has fetched the block may have seen too few of the precommits.
-  const isUnseen = round.outcome === "committed" && round.precommits.blockStake < seen.quorumStake;
-  return isUnseen ? "round.committedElsewhere" : `round.${round.outcome}`;
+  const lacksCertificate = round.outcome === "committed" && !seen.certifiedStake;
+  return lacksCertificate ? "round.committedByQuorum" : `round.${round.outcome}`;
 }
 
 /**
@@ -118,9 +164,13 @@ export function RoundSentence({ seen, round }) {
     stake: number(votes.stake),
     block: number(votes.blockStake),
     nil: number(votes.nilStake),
+    certified: number(seen.certifiedStake ?? 0),
     total: number(seen.totalStake),
     needed: number(seen.quorumStake),
   });
+
+  const late = lateVoters(seen, round);
+  if (late.length) return `${sentence} ${t("lateVoters", { names: nameList(late) })}`;
 
   const detail = round.detail?.replace(/[0-9a-f]{64}/g, short).slice(0, maxMessageLength);
   return html`${sentence} ${detail && html`<code lang="en">${detail}</code>`}`;
@@ -146,15 +196,19 @@ export function heightSummary({ state, node, rounds, durationMs, resumed }) {
 
 /**
  * Returns a letter for each block of a height, in the order of their appearance. A single block needs none.
+ * No letter is the initial of a validator, by which the strip marks that validator's blocks.
  * @param {Rounds} seen
  * @returns {Map<string | undefined, string>}
  */
-export function blockLetters({ rounds }) {
+export function blockLetters({ rounds, validators }) {
   const mentions = rounds.flatMap((r) => [r.lock, ...r.proposals, ...r.prevotes.votes, ...r.precommits.votes]);
   const hashes = [...new Set(mentions.map((m) => m?.block).filter(Boolean))];
 
+  const taken = new Set(validators.map((v) => initials(v.name)[0]));
+  const free = alphabet.filter((letter) => !taken.has(letter));
+
   /** @param {number} i */
-  const letter = (i) => String.fromCharCode(65 + (i % 26)) + (i < 26 ? "" : Math.floor(i / 26));
+  const letter = (i) => free[i] ?? `#${i + 1}`;
 
   return new Map(hashes.map((hash, i) => [hash, hashes.length > 1 ? letter(i) : ""]));
 }
@@ -168,9 +222,11 @@ export function blockName(letters, hash) {
 /**
  * Returns the stake for each block and for nil, and when it became a quorum.
  * @param {Rounds} seen
- * @param {Round["prevotes"]} step
+ * @param {Round} round
+ * @param {VoteKind} kind
  */
-function describeTally(seen, { votes, block, blockStake, quorumMs }) {
+function describeTally(seen, round, kind) {
+  const { votes, block, blockStake, quorumMs } = votesOf(round, kind);
   const letters = blockLetters(seen);
   const stakes = new Map(seen.validators.map((v) => [v.name, v.stake]));
   const winner = blockStake >= seen.quorumStake ? block : undefined; // of the quorum, if there is one
@@ -182,7 +238,8 @@ function describeTally(seen, { votes, block, blockStake, quorumMs }) {
     return quorumMs !== undefined && value === winner ? t("quorumAt", { tally, time: moment(quorumMs) }) : tally;
   });
 
-  return t(quorumMs === undefined ? "withoutQuorum" : "withQuorum", { tally: parts.join(t("comma")) });
+  const hadNoQuorum = quorumMs === undefined && !withoutVote(seen, round, kind).unknown.length;
+  return t(hadNoQuorum ? "withoutQuorum" : "withQuorum", { tally: parts.join(t("comma")) });
 }
 
 /**
@@ -200,8 +257,12 @@ export function voteNotes(seen, round, kind) {
   const nilKey = `nil.${step.nilReason}`;
   const twice = step.votes.map((vote) => vote.validator).filter((name, i, all) => all.indexOf(name) < i);
 
+  const isCommit = kind === "precommit" && round.outcome === "committed";
+  const hasSurplus = isCommit && step.blockStake > (seen.certifiedStake ?? Infinity);
+
   return [
-    step.votes.length && describeTally(seen, step),
+    step.votes.length && describeTally(seen, round, kind),
+    hasSurplus && t("surplusVotes"),
     twice.length && t("countedTwice", { names: nameList(twice) }),
     step.nilReason && hasText(nilKey) && t("votedNil", { node, reason: t(nilKey) }),
     missing.length && t("missingVotes", { names: nameList(missing) }),
