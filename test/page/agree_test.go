@@ -64,7 +64,7 @@ func (a agreement) prints(prefix, text string) {
 func (a agreement) causeFailure(prefix string, reason message.RoundReason) (height uint64) {
 	a.t.Helper()
 
-	fault, first := a.commands[0], a.height()+1
+	first := a.height() + 1
 	a.next(prefix)
 	a.next("mine")
 
@@ -81,7 +81,6 @@ func (a agreement) causeFailure(prefix string, reason message.RoundReason) (heig
 			}
 		}
 
-		a.run(fault) // otherwise it could end
 		a.run("mine 2")
 		return fmt.Errorf("none has in the blocks %d to %d", first, last)
 	})
