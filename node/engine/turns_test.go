@@ -142,7 +142,12 @@ func forEachSkew(t *testing.T, skewed int, test func(w *testCluster)) {
 func TestWrongClockGainsNoBlock(t *testing.T) {
 	const skewed = 2
 	forEachSkew(t, skewed, func(w *testCluster) {
-		w.playTurns(skewed, func() { w.expectNextBlock(5*time.Second, roundTime) })
+		w.playTurns(skewed, func() {
+			w.expectNextBlock(5*time.Second, roundTime)
+		})
+		w.playTurns(skewed, func() {
+			w.expectNextBlock(5*time.Second, roundTime, time.Second) // with a record
+		})
 	})
 }
 
