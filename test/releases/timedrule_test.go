@@ -19,8 +19,16 @@ spec:
   consensus: {minBlockInterval: 1ms}
 `
 
-// Nodes of 0.6.0 notice only at their ticks that the rule is true, and the nodes of this tree at once.
+// Nodes of 0.6.0 notice only at their ticks that the rule is true. Those of 0.7.0 count idle from one origin only.
 func TestTimedRuleNextToRelease(t *testing.T) {
+	suitetest.DependOnSources(t)
+	check(t, programtest.Install(t.TempDir()))
+
+	t.Run("0.6.0", func(t *testing.T) { expectTurnsNextTo(t, releasetest.V060) })
+	t.Run("0.7.0", func(t *testing.T) { expectTurnsNextTo(t, releasetest.V070) })
+}
+
+func expectTurnsNextTo(t *testing.T, release string) {
 	const (
 		blocks = 80
 		// A busy host can stall a node for longer than the grace period. Package engine requires in virtual time that
@@ -28,10 +36,7 @@ func TestTimedRuleNextToRelease(t *testing.T) {
 		maxLostTurns = blocks / 10
 	)
 
-	suitetest.DependOnSources(t)
-	check(t, programtest.Install(t.TempDir()))
-
-	oldNode := buildNode(t, releasetest.Source(t, releasetest.V060))
+	oldNode := buildNode(t, releasetest.Source(t, release))
 	n := startNetwork(t, timedRuleManifest, "--node=carol="+oldNode, "--node=dave="+oldNode)
 
 	first := n.status(t).Height + 1
