@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/clock"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/internal/proposer"
@@ -140,6 +141,8 @@ func forEachSkew(t *testing.T, skewed int, test func(w *testCluster)) {
 
 // No block comes early, neither after a header that seems old to all, nor from the validator to which all headers seem old.
 func TestWrongClockGainsNoBlock(t *testing.T) {
+	suitetest.Long(t)
+
 	const skewed = 2
 	forEachSkew(t, skewed, func(w *testCluster) {
 		w.playTurns(skewed, func() {
@@ -153,6 +156,8 @@ func TestWrongClockGainsNoBlock(t *testing.T) {
 
 // A restarted validator has only the header to count from. It may take its own turn early, but no turn of another.
 func TestRestartTakesNoTurn(t *testing.T) {
+	suitetest.Long(t)
+
 	const restarted = 2
 	forEachSkew(t, restarted, func(w *testCluster) {
 		w.playTurns(restarted, func() {
