@@ -40,8 +40,10 @@ func (r *Reconciler) applyNetwork(ctx context.Context, s *observedState, d *desi
 	for _, w := range d.actions.Warnings {
 		r.recordEvent(ctx, s.network, w.Validator, corev1.EventTypeWarning, eventMaintenanceEnding, "%s", w.Message)
 	}
-	for _, gap := range d.actions.RemovedBlocks {
-		r.recordEvent(ctx, s.network, gap.Node, corev1.EventTypeWarning, converge.EventBlocksLost, "%s", gap.DescribeLoss())
+	for _, name := range d.actions.Remove {
+		if loss, isLossy := d.actions.RemovedBlocks.LossWith(name); isLossy {
+			r.recordEvent(ctx, s.network, name, corev1.EventTypeWarning, converge.EventBlocksLost, "%s", loss)
+		}
 	}
 
 	if d.hasOnlyBudgets { // also during a pause, which must hold up no drain

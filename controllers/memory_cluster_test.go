@@ -69,7 +69,8 @@ type memoryCluster struct {
 	mayForce         string   // the name of a pod, until it is deleted by force
 	created, deleted []string // the names of objects, during the last reconcile
 	events           []string
-	lastNote         string // of an Event
+	lastNote         string   // of an Event
+	notes            []string // of all Events
 }
 
 // newEmptyCluster returns a cluster with an operator, and without objects.
@@ -171,6 +172,7 @@ func (c *memoryCluster) delete(ctx context.Context, next client.WithWatch, o cli
 
 func (c *memoryCluster) Eventf(_, _ runtime.Object, eventType, reason, _, note string, args ...any) {
 	c.lastNote = fmt.Sprintf(note, args...)
+	c.notes = append(c.notes, c.lastNote)
 	c.events = append(c.events, eventType+" "+reason)
 }
 

@@ -115,6 +115,18 @@ var moveScenarios = []inputScenario{
 		},
 	},
 	{
+		name:  "a move names the last copy of events",
+		start: newHostedCluster,
+		needs: []string{"Validators.ExecutedFrom"},
+		run: func(c *memoryCluster) {
+			c.editStatus = othersHaveBackfilled(21)
+			c.poll(100)
+			c.drainD()
+			c.wantMoveOfD()
+			c.wantWarning("BlocksLost", "events of blocks 21 to 60")
+		},
+	},
+	{
 		name:  "a validator that was between two pods moves after the deletion of its host",
 		start: newHostedCluster,
 		needs: []string{placementField + "HasExited"},
@@ -416,4 +428,55 @@ func TestOperatorWithoutNodesWarnsOnce(t *testing.T) {
 	c.events = nil
 	c.reconcileAfter(time.Second)
 	c.wantNoWarning()
+}
+
+// othersHaveBackfilled lets d execute the blocks from 21 on. The others have backfilled those from a height to block 60.
+func othersHaveBackfilled(oldest uint64) func(string, *message.Status) {
+	return func(node string, s *message.Status) {
+		s.EarliestHeight, s.Backfill = oldest, &message.Backfill{ExecutedFrom: 61}
+		if node == "d" {
+			s.EarliestHeight, s.Backfill.ExecutedFrom = 21, 21
+		}
+	}
+}
+
+// Kubernetes keeps only the first note of Events that differ in nothing else, so one Event must name the whole loss.
+func TestRemovalNamesBlocksAndEvents(t *testing.T) {
+	c := newHostedCluster(t)
+	c.editStatus = othersHaveBackfilled(41)
+	c.poll(100)
+	c.reconcile()
+
+	c.edit(removeD)
+	c.chain = c.chain[:3]
+	for range 4 {
+		c.poll(100)
+		c.reconcileAfter(30 * time.Second)
+	}
+
+	namesBoth := func(note string) bool {
+		return strings.Contains(note, "loses blocks 21 to 40") && strings.Contains(note, "events of blocks 41 to 60")
+	}
+	if !slices.ContainsFunc(c.notes, namesBoth) {
+		t.Errorf("the Events have the notes %q", c.notes)
+	}
+}
+
+func TestRemovalOfASilentNodeNamesLostEvents(t *testing.T) {
+	c := newHostedCluster(t)
+	c.editStatus = othersHaveBackfilled(21)
+	c.poll(100)
+	c.reconcile()
+
+	c.edit(removeD)
+	c.chain = c.chain[:3]
+	for range 4 {
+		c.advance(time.Second)
+		c.poll(100, "d")
+		c.reconcile()
+	}
+
+	if !strings.Contains(strings.Join(c.notes, "\n"), "events of blocks 21 to 60 with d") {
+		t.Errorf("the Events have the notes %q", c.notes)
+	}
 }

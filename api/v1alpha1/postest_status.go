@@ -176,6 +176,7 @@ type TestStepStatus struct {
 	Wiped []string `json:"wiped,omitempty"`
 
 	// lostBlocks names the blocks within keepBlocks that the step's wipe deletes, although no other node has them.
+	// It also names those whose events no other node has.
 	// +optional
 	LostBlocks string `json:"lostBlocks,omitempty"`
 

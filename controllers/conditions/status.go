@@ -167,6 +167,7 @@ func (e *evaluation) validatorStatuses(previous []v1alpha1.ValidatorStatus) []v1
 		if n.Status != nil {
 			v.Height = toInt64(n.Status.Height)
 			v.OldestBlock = toInt64(n.Status.EarliestHeight)
+			v.ExecutedFrom = toInt64(n.Status.FirstExecutedHeight())
 			v.Version = printable.Line(n.Status.Version, maxVersionBytes)
 		}
 		if e.Validators != nil {

@@ -44,7 +44,7 @@ func (g wipeGuard) decide() {
 		c.Evidence = gap.DescribeWait()
 		s.ConfirmTime = *g.now() // the time limit of the step's faults begins when the blocks are copied, or have stalled
 	default:
-		s.LostBlocks = verdict.Describe(archive.Gap.DescribeLoss)
+		s.LostBlocks = slices.Concat(verdict, archive.LostEvents(d)).Describe(archive.Gap.DescribeLoss)
 		s.Backfill = nil
 	}
 }
@@ -157,14 +157,16 @@ func (g wipeGuard) holders() (nodes []archive.Holder) {
 		}
 
 		h := archive.Holder{Node: archive.Node{Name: v.Name, Status: n.Status, IsArchive: v.KeepBlocks == 0}}
-		if responds {
-			h.Backfill = archive.BackfillOf(n.Status)
-		}
 		for _, last := range g.Network.Status.ValidatorStatuses {
 			if last.Name == v.Name {
 				h.LastOldest = uint64(last.OldestBlock)
 				h.LastHeight = uint64(last.Height)
+				h.ExecutedFrom = uint64(last.ExecutedFrom)
 			}
+		}
+		if responds {
+			h.Backfill = archive.BackfillOf(n.Status)
+			h.ExecutedFrom = n.Status.FirstExecutedHeight()
 		}
 		nodes = append(nodes, h)
 	}

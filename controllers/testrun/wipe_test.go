@@ -124,6 +124,16 @@ func TestWipeWaitsForBackfill(t *testing.T) {
 	}
 }
 
+func TestWipeNamesLostEvents(t *testing.T) {
+	f := pruningNetwork(&message.Backfill{ExecutedFrom: 2500}).oldest("alice", 2001)
+	f = f.reports("dave", func(s *message.Status) { s.Backfill = &message.Backfill{ExecutedFrom: 2001} }).begunAgain()
+
+	_, s := f.step()
+	if len(f.test.Orders(f.status, f.Network).Wipe) == 0 || !strings.Contains(s.LostBlocks, "events of blocks 2001 to 2499") {
+		t.Errorf("the step is %+v", s)
+	}
+}
+
 func TestWipedNodeNeedsItsOlderBlocks(t *testing.T) {
 	f := pruningNetwork(&message.Backfill{Active: true}).oldest("alice", 2001)
 	current, s := f.step()

@@ -4251,6 +4251,13 @@ spec:
                       description: evidence is the number of its equivocations.
                       format: int64
                       type: integer
+                    executedFrom:
+                      description: executedFrom is the height of the oldest block
+                        that it stores with its events, as the node last reported
+                        it. Older blocks are backfilled. It is absent until the node
+                        has responded, and with an operator up to release 0.7.0.
+                      format: int64
+                      type: integer
                     fullNode:
                       description: fullNode is true if the node has no stake, neither
                         in the spec nor on the chain.

@@ -994,7 +994,7 @@ spec:
                       lostBlocks:
                         description: lostBlocks names the blocks within keepBlocks
                           that the step's wipe deletes, although no other node has
-                          them.
+                          them. It also names those whose events no other node has.
                         type: string
                       maxBlockTime:
                         description: maxBlockTime is the longest time without a block.
@@ -1349,6 +1349,7 @@ spec:
                     lostBlocks:
                       description: lostBlocks names the blocks within keepBlocks that
                         the step's wipe deletes, although no other node has them.
+                        It also names those whose events no other node has.
                       type: string
                     maxBlockTime:
                       description: maxBlockTime is the longest time without a block.

@@ -107,6 +107,7 @@ func withoutChainProgress(s v1alpha1.PosNetworkStatus) v1alpha1.PosNetworkStatus
 		v := &s.ValidatorStatuses[i]
 		v.Height, v.Drawn, v.Won, v.Missed = 0, 0, 0, 0
 		v.OldestBlock = min(v.OldestBlock, 2) // the loss of the first block is reported at once
+		v.ExecutedFrom = 0                    // it rises as the node prunes
 	}
 	for i := range s.Conditions {
 		c := &s.Conditions[i]

@@ -61,6 +61,7 @@ func TestStatusPlan(t *testing.T) {
 		"nothing has changed":         {func(*input) {}, idle},
 		"the first block is pruned":   {pruned(1), write},
 		"a later one is pruned":       {pruned(2), delayed},
+		"its events are pruned":       {changed(func(s *v1alpha1.PosNetworkStatus) { s.ValidatorStatuses[0].ExecutedFrom = 3 }), delayed},
 		"the heartbeat is almost due": {func(in *input) { heartbeatAge(in, 14*time.Second-1) }, idle},
 		"the heartbeat is due":        {func(in *input) { heartbeatAge(in, 14*time.Second) }, write},
 		"the oldest poll that counts": {pollAge(15 * time.Second), write},

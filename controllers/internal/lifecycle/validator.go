@@ -51,6 +51,7 @@ func (c Cluster) Validator(n topology.Node, desired *appsv1.StatefulSet, poll *n
 			v.LastWeight = uint64(stored.EffectiveStake)
 			v.HasRun = v.HasRun || stored.Online || stored.Height > 0
 			v.OldestBlock = uint64(stored.OldestBlock)
+			v.ExecutedFrom = uint64(stored.ExecutedFrom)
 		}
 	}
 

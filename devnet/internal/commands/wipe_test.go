@@ -87,6 +87,39 @@ func TestWipeKeepsTheLastCopy(t *testing.T) {
 	}
 }
 
+func TestWipeNamesLostEvents(t *testing.T) {
+	simulate(t, func(f *fixture) {
+		poll := f.model.watch
+		f.env.nodes.watch = func(ctx context.Context, n watch.Network) *watch.Snapshot {
+			s := poll(ctx, n)
+			s.Status.Height = 5000
+			for i := range s.Status.ValidatorStatuses {
+				v := &s.Status.ValidatorStatuses[i]
+				v.Height, v.Backfill, v.OldestBlock, v.ExecutedFrom = 5000, "Idle", 4001, 4201
+				if v.Name == "c" {
+					v.ExecutedFrom = 4001
+				}
+			}
+			return s
+		}
+
+		harm, err := f.Faults.Check(f.t.Context(), "wipe c")
+		if err != nil || !strings.Contains(harm, "events of block 4200") {
+			t.Errorf("the question is %q, %v", harm, err)
+		}
+
+		var announced string
+		status, err := f.Faults.Wipe(f.t.Context(), "wipe c", livefault.WipeOptions{Progress: func(text string) {
+			if strings.Contains(f.model.String(), "wiped []") {
+				announced += text
+			}
+		}})
+		if err != nil || !strings.Contains(announced, "events of blocks 4001 to 4200") || strings.Contains(status.Message, "restored") {
+			t.Errorf("got %q and %v, and first %q", status.Message, err, announced)
+		}
+	})
+}
+
 func TestWaitingWipeLetsTheUserClearFaults(t *testing.T) {
 	simulate(t, func(f *fixture) {
 		backfilling{"Active", 1}.install(f)

@@ -52,3 +52,23 @@ func TestCommandsKeepTheLastCopy(t *testing.T) {
 		},
 	})
 }
+
+func TestCommandsNameLostEvents(t *testing.T) {
+	const warning = "Warning: the network may lose the events of blocks 4001 to 4200"
+	backfilled := func(m *memoryCluster) {
+		backfilling("Idle")(m)
+		for name := range m.pods {
+			v := m.validator(name)
+			v.OldestBlock, v.ExecutedFrom = 4001, 4201
+		}
+		m.validator("dave").ExecutedFrom = 4001
+	}
+
+	checkCommands(t, map[string]commandCase{
+		"replace": {args: "replace net dave", prepare: backfilled, seconds: 2, text: warning, writes: deletions("1s", "dave")},
+		"wipe": {
+			args: "fault wipe dave --yes", prepare: backfilled, seconds: 2, text: warning,
+			writes: append([]string{"0s patch"}, deletions("1s", "dave")...),
+		},
+	})
+}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/control/move"
+	"github.com/posnet/posnet/internal/protocol/archive"
 )
 
 // moveMemory has the timers of the move that is due, and of those that have begun. Package move explains the phases.
@@ -98,7 +99,8 @@ func (memory *moveMemory) schedule(movable []Validator, s *State, step *RolloutS
 // begin orders phases 2 and 3, and starts the timers of the move. It is repeated until the view shows the deletion.
 func (memory *moveMemory) begin(v Validator, check moveCheck, a *Actions) {
 	a.Move = []string{v.Name}
-	a.LostBlocks = check.state.planDeletion(a.Move, check.isUp)
+	deletion := check.state.deletion(a.Move, check.isUp)
+	a.LostBlocks = slices.Concat(archive.PlanDeletion(deletion), archive.LostEvents(deletion))
 
 	if v.PodRunning || memory.begun[v.Name].oldPod != podID(v) {
 		memory.begun[v.Name] = begunMove{at: check.state.Time, oldPod: podID(v)}

@@ -100,10 +100,11 @@ type Validator struct {
 	HasRun  bool   // it has responded to any poll
 	Height  uint64 // of its newest block; 0 if it has not responded
 
-	OldestBlock uint64            // by the poll, or else by the stored status; 0 if neither has it
-	Backfill    *message.Backfill // nil if it has not responded, or if its release cannot fetch older blocks
-	IsArchive   bool              // by the poll, because the spec says nothing about a node that leaves
-	LacksSpace  bool              // see archive.LacksSpace
+	OldestBlock  uint64            // by the poll, or else by the stored status; 0 if neither has it
+	ExecutedFrom uint64            // the oldest block with its events, from the same source
+	Backfill     *message.Backfill // nil if it has not responded, or if its release cannot fetch older blocks
+	IsArchive    bool              // by the poll, because the spec says nothing about a node that leaves
+	LacksSpace   bool              // see archive.LacksSpace
 
 	State      liveness.State // see liveness.Standing
 	IsUnheard  bool           // its peers await its first vote

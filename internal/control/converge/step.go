@@ -51,8 +51,8 @@ type Actions struct {
 	Delete []string
 	// Move has at most one node, whose volume claim must be deleted, and then its pod.
 	Move []string
-	// LostBlocks are within keepBlocks, and end with the volume of Move, because no node can backfill. It is normally empty.
-	LostBlocks []archive.Gap
+	// LostBlocks has the blocks and events that end with the volume of Move, because no other node can fetch them.
+	LostBlocks archive.Verdict
 	// DelayClaim are the nodes whose missing volume claims must not be created yet.
 	DelayClaim []string
 	// Stop are the validators that must have no pod.
@@ -61,8 +61,8 @@ type Actions struct {
 	Ending []string
 	// Remove are the validators that have left spec and chain. Their nodes are not needed any more.
 	Remove []string
-	// RemovedBlocks leave the network with the nodes of Remove, because no other node can fetch them. Each gap is returned once.
-	RemovedBlocks []archive.Gap
+	// RemovedBlocks has those that leave the network with the nodes of Remove. Each gap is returned once.
+	RemovedBlocks archive.Verdict
 	// Records are the stake records to submit, in this order.
 	Records []topology.StakeChange
 

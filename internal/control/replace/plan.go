@@ -49,7 +49,7 @@ func (p *Plan) Archives() (names []string) {
 	return names
 }
 
-// LostBlocks returns the blocks that end with the volumes of Next.
+// LostBlocks returns the blocks and events that end with the volumes of Next.
 func (p *Plan) LostBlocks() archive.Verdict { return p.blocks }
 
 // CheckCopies returns an error if a step could delete the last copy of the chain.
