@@ -21,7 +21,7 @@ func (h History) Summary(height uint64) (blockmeta.BlockMeta, error) {
 func (h History) BlockMeta(height uint64) (blockmeta.BlockMeta, error) {
 	meta, isBackfilled, err := h.readMeta(height)
 	if isBackfilled {
-		return blockmeta.BlockMeta{}, errdefs.Pruned.Errorf("this node has only backfilled block %d: use an archive that has executed it", height)
+		return blockmeta.BlockMeta{}, errdefs.Pruned.Errorf("this node has only backfilled block %d", height)
 	}
 	return meta, err
 }

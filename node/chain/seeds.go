@@ -97,7 +97,7 @@ func (h History) BackfilledDraw(height uint64) (blockmeta.BlockMeta, []lottery.P
 		return meta, nil, err
 	}
 	if set == nil { // it was deleted with the block meanwhile, or by release 0.5.0
-		return meta, nil, errdefs.Pruned.Errorf("this node has pruned the validators of block %d: use a node that keeps all blocks", height)
+		return meta, nil, errdefs.Pruned.Errorf("this node has pruned the validators of block %d", height)
 	}
 	return meta, ledger.EligibleValidators(set, height), nil
 }

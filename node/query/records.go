@@ -104,8 +104,7 @@ func (r *Reader) recordState(id types.Hash) (message.Record, error) {
 		return found, nil
 	}
 	if earliest = max(earliest, r.EarliestHeight()); earliest > 1 {
-		const format = "record %s is neither in the pool nor in block %d or a newer one, and this node has pruned older blocks: " +
-			"use a node that keeps all blocks"
+		const format = "record %s is neither in the pool nor in block %d or a newer one, and this node has pruned older blocks"
 		return message.Record{}, pruned.Missing{Height: earliest - 1}.Wrap(errdefs.NotFound.Errorf(format, id, earliest))
 	}
 	return message.Record{}, errdefs.NotFound.Errorf(

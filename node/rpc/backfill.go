@@ -30,7 +30,7 @@ func (s *Server) explainBackfill(err error) error {
 		return err
 	}
 	if errdefs.KindOf(err) == errdefs.NotFound {
-		return fmt.Errorf("%w, or try again when this node has fetched its older blocks", err)
+		return fmt.Errorf("%w: try again when this node has fetched its older blocks", err)
 	}
 
 	subject := "block"

@@ -107,7 +107,7 @@ func TestStreamOnNodeThatIsBehind(t *testing.T) {
 	if e := late.event(); e.Records.Height != 4 {
 		t.Errorf("the first event has height %d", e.Records.Height)
 	}
-	if code, reason := early.awaitClose(); code != websocket.ClosePolicyViolation || reason != "block 2 is pruned" {
+	if code, reason := early.awaitClose(); code != websocket.ClosePolicyViolation || reason != "block 2 is pruned; start at a recent height" {
 		t.Errorf("closed with %d %q", code, reason)
 	}
 

@@ -147,9 +147,23 @@ func (c *Connection) ExplainUnknown(ctx context.Context, err error, need Need) e
 	return err
 }
 
+// noArchive does not claim that the blocks are gone, because a command knows only some nodes.
+const noArchive = "found no archive that can help: what all nodes have pruned is gone"
+
 func (c *Connection) withArchive(ctx context.Context, err error, need Need) error {
 	if advice, isFound := c.endpoint.AdviseArchive(ctx, c.Node, need); isFound {
 		return fmt.Errorf("%w\n%s", err, advice)
 	}
-	return err
+
+	// A node that has started from a snapshot can lack what its peers have. On an archive, the setting changes nothing.
+	hasBackfilled := c.Node.FirstExecutedHeight() > c.Node.EarliestHeight
+	switch {
+	case IsBackfilling(err) || c.Node.Backfill.IsActive(): // the error advises to try again
+		return err
+	case hasBackfilled:
+		return fmt.Errorf("%w\nanother node may have %s", err, need.What)
+	case c.Node.Archive != nil:
+		return fmt.Errorf("%w\n%s", err, noArchive)
+	}
+	return fmt.Errorf("%w\n%s; to keep future blocks, set storage.keepBlocks to 0", err, noArchive)
 }

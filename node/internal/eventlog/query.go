@@ -107,9 +107,7 @@ func (l *Log) statusWith(head, needed uint64) (message.IndexStatus, error) {
 			"this node is still deriving the events below block %d: try again, or use another node", status.From)
 	}
 
-	return status, errdefs.Pruned.Errorf(
-		"this node lacks the events of block %d: they begin with block %d; use an archive that has executed the older ones",
-		needed, status.From)
+	return status, errdefs.Pruned.Errorf("this node lacks the events of block %d: they begin with block %d", needed, status.From)
 }
 
 // search collects one page.

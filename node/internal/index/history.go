@@ -85,8 +85,7 @@ func (x *Index) pageStart(account types.Account, cursor string, status message.I
 
 func prunedCursorError(p position, earliest uint64) error {
 	return pruned.Missing{Height: p.height()}.Wrap(errdefs.Pruned.Errorf(
-		"the cursor is at block %d, which this node has pruned: its oldest is block %d; use a node that keeps all blocks",
-		p.height(), earliest))
+		"the cursor is at block %d, which this node has pruned: its oldest is block %d", p.height(), earliest))
 }
 
 // readRecords returns the records at the first positions. It stops at a limit, or at a pruned block.

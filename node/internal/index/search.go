@@ -105,7 +105,7 @@ func (x *Index) BlockHeight(hash types.Hash) (uint64, error) {
 		return 0, errdefs.NotFound.Errorf("there is no block with hash %s: the newest has height %d", hash, status.Head)
 	}
 
-	older := "has pruned older ones: use a node that keeps all blocks"
+	older := "has pruned older ones"
 	if status.Building {
 		older = "is still indexing older ones: try again later"
 	}

@@ -1,5 +1,5 @@
 // Package pruned has the errors for what a node lacks of its history. They name the height, so that the client API can tell
-// "not yet" from "never" while backfill runs.
+// "not yet" from "never" while backfill runs. They give no advice, which depends on the request: package rpc adds it.
 package pruned
 
 import (
@@ -32,12 +32,11 @@ func Find(err error) (m Missing, isFound bool) {
 
 // Block returns the error for a block below the earliest one.
 func Block(height, earliest uint64) error {
-	return Missing{Height: height}.Wrap(errdefs.Pruned.Errorf(
-		"this node has pruned block %d: its oldest is block %d; use a node that keeps all blocks", height, earliest))
+	return Missing{Height: height}.Wrap(errdefs.Pruned.Errorf("this node has pruned block %d: its oldest is block %d", height, earliest))
 }
 
 // Draw returns the error for the draw of a backfilled block without a seed.
 func Draw(height uint64) error {
 	return Missing{Height: height, IsDraw: true}.Wrap(errdefs.Pruned.Errorf(
-		"this node lacks the draw of block %d, because no peer has sent its seed: use an archive that has executed it", height))
+		"this node lacks the draw of block %d, because no peer has sent its seed", height))
 }
