@@ -149,7 +149,7 @@ func (s *submission) settleElsewhere(ctx context.Context, cause error) error {
 			WithReason(message.ReasonBackfilling)
 	}
 	if oldest := c.status.EarliestHeight; oldest > first {
-		return fmt.Errorf("it may be in the pruned blocks %d to %d: use a node that keeps them", first, oldest-1)
+		return fmt.Errorf("it may be in the pruned blocks %d to %d: only a node that has kept them can tell", first, oldest-1)
 	}
 	return s.settle(ctx, c, cause)
 }

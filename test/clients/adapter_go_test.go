@@ -99,14 +99,15 @@ func firstInGo(ctx context.Context, network *client.Network, r request) result {
 
 	var err error
 	if r.Topic == "events" {
-		o := client.FollowEventsOptions{From: 1, Bookmark: &got.Bookmark, OnHeight: onHeight}
+		o := client.FollowEventsOptions{From: max(1, r.From), Bookmark: &got.Bookmark, OnHeight: onHeight}
 		o.Validator = r.Validator
 		for event, loopErr := range network.FollowEvents(ctx, o) {
 			got.Height, got.Index, err = event.Height, event.Index, loopErr
 			break
 		}
 	} else {
-		for record, loopErr := range network.Follow(ctx, client.FollowOptions{From: 1, Bookmark: &got.Bookmark, OnHeight: onHeight}) {
+		o := client.FollowOptions{From: max(1, r.From), Bookmark: &got.Bookmark, OnHeight: onHeight}
+		for record, loopErr := range network.Follow(ctx, o) {
 			got.Height, got.Index, err = record.Height, record.Index, loopErr
 			break
 		}

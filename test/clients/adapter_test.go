@@ -55,7 +55,10 @@ type request struct {
 	Data     string          `json:"data,omitempty"`
 	ID       string          `json:"id,omitempty"`
 
-	// These are for first. Its loop begins at the bookmark, or else at height 1.
+	// From is the first height for first and history, if that is not 1.
+	From uint64 `json:"from,omitempty"`
+
+	// These are for first. Its loop begins at the bookmark, or else at From.
 	Topic     string `json:"topic,omitempty"`
 	Bookmark  string `json:"bookmark,omitempty"`
 	Validator string `json:"validator,omitempty"`

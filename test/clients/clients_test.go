@@ -91,6 +91,11 @@ var situations = []struct {
 	{name: "backfill: payment", run: paymentDuringBackfill},
 	{name: "backfill: resolve", run: resolveDuringBackfill, except: alwaysWaits},
 
+	{name: "pruning: advice of loops", run: followAdviceOfLoops, except: librariesOnly},
+	{name: "pruning: advice of the whole history", run: followAdviceOfHistory, except: differences{
+		goClient: "it returns pages", javaScript: "it returns pages", command: "it prints a page with a note",
+	}},
+
 	{name: "arguments: null", run: nullArguments, except: librariesOnly},
 	{name: "arguments: oversized", run: oversizedArguments, except: librariesOnly},
 	{name: "arguments: private key", run: printedKey, except: librariesOnly},

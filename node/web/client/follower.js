@@ -6,8 +6,8 @@ import { parseAccount } from "./accounts.js";
 import { checkCallback } from "./arguments.js";
 import { checkLastBlock, formatBookmark, parseBookmark } from "./bookmark.js";
 import {
-  ConnectionError, Failover, ResetError, abortable, backoff, hasStatus, isBackfilling, isTemporary, messageOf,
-  observeHeight, revertsOf,
+  ConnectionError, Failover, RejectedError, ResetError, abortable, backoff, hasStatus, isBackfilling, isTemporary,
+  messageOf, observeHeight, revertsOf,
 } from "./failover.js";
 
 /** @typedef {{ records: api.CommittedRecord, events: api.ChainEvent }} Items by topic */
@@ -225,12 +225,23 @@ async function* followBlocks(chain, topic, { from, start, resumed, ...filter }, 
       // Another node may have the pruned blocks, or a newer version.
       const tryNext = hasStatus(error, 400, 404) && ++refusals < chain.urls.length;
       if (signal.aborted) return;
-      if (!tryNext && !isTemporary(error)) throw error;
+      if (!tryNext && !isTemporary(error)) throw resumed ? explainPrunedBookmark(error) : error;
       waits.report(messageOf(error));
     } finally {
       client?.close();
     }
   }
+}
+
+/**
+ * Completes the node's advice to start later, because a bookmark overrides `from`.
+ * @param {unknown} error
+ */
+function explainPrunedBookmark(error) {
+  if (!(error instanceof RejectedError) || error.reason !== "Pruned") return error;
+
+  const message = `${error.message}; to skip the missing blocks, omit the bookmark`;
+  return new RejectedError(error.status, message, error.reason);
 }
 
 /**

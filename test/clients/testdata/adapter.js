@@ -12,8 +12,8 @@ const requested = [];
 
 const nullsFor = (...names) => Object.fromEntries(names.map((name) => [name, null]));
 
-async function first({ topic, bookmark, validator, endsAtHeight, atNextBlock, nulls }) {
-  const options = { from: atNextBlock ? undefined : 1, bookmark, ...(validator && { validator }) };
+async function first({ topic, from = 1, bookmark, validator, endsAtHeight, atNextBlock, nulls }) {
+  const options = { from: atNextBlock ? undefined : from, bookmark, ...(validator && { validator }) };
   if (nulls) Object.assign(options, nullsFor("account", "after", "bookmark", "onheight", "onwait", "signal"));
 
   let reported;

@@ -31,6 +31,8 @@ class Adapter:
 
     def first(self, request: JSON) -> JSON:
         options = {name: request[name] for name in ("bookmark", "validator") if name in request}
+        if "from" in request:
+            options["start"] = request["from"]
         if request.get("nulls"):
             options = dict.fromkeys(["account", "start", "after", "bookmark", "on_height", "timeout"])
         if request.get("endsAtHeight"):
@@ -47,7 +49,8 @@ class Adapter:
         return {"state": "committed", "height": self.client.block(1).height}
 
     def history(self, request: JSON) -> JSON:
-        return {"state": "committed", "height": self.client.history(request["receiver"])[-1].height}
+        records = self.client.history(request["receiver"], start=request.get("from"))
+        return {"state": "committed", "height": records[-1].height}
 
     def record(self, request: JSON) -> JSON:
         try:

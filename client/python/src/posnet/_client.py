@@ -22,7 +22,7 @@ from ._bookmark import OnHeight
 from ._errors import NotFoundError, NotYetError, RejectedError
 from ._node import Node, create_node, describe_progress, retry
 from ._origin import Origin
-from ._pages import complete_record, read_events, read_history
+from ._pages import complete_record, read_events, read_history, recent_height
 from ._results import JSON, Block, Delegation, Event, Record, parse_block, parse_delegation, parse_event, parse_record
 from ._submission import OnPending, Submission
 
@@ -289,6 +289,11 @@ class Client:
             except NotYetError:  # the node is still fetching or indexing older blocks
                 self._node.prefer_block(first)
                 raise
+            except RejectedError as error:
+                if error.reason != "Pruned":
+                    raise
+                advice = f"start at a recent height, such as start={recent_height(self._node.status())}"
+                raise RejectedError("Pruned", f"{error}; {advice}") from None
 
         return retry(attempt, self.timeout)
 

@@ -8,6 +8,9 @@ from ._results import JSON, Event, Record, parse_event, parse_record
 # Items per request: few enough that a search for a recent record reads few blocks.
 _PAGE_SIZE = 100
 
+# Nodes keep at least 1000 blocks, so a start this far below the newest one lasts for 900 more.
+_RECENT_BLOCKS = 100
+
 Request = Callable[..., JSON]
 
 
@@ -31,9 +34,13 @@ def read_history(request: Request, account: str, start: int) -> Iterator[Record]
         return
     if index["building"]:
         raise NotYetError("NotYet", f"the node is still indexing the blocks below height {index['from']}")
-    raise RejectedError(
-        "Pruned", f"the node has pruned the blocks below height {index['from']}: start there, or use an archive node"
-    )
+    raise RejectedError("Pruned", f"the node has pruned the blocks below height {index['from']}")
+
+
+def recent_height(status: JSON) -> int:
+    """Returns a height that the node will keep for a while, unlike its oldest one."""
+    head, oldest = int(status["height"]), int(status["oldest"])
+    return max(oldest, head - min(_RECENT_BLOCKS, (head - oldest) // 2))
 
 
 def read_events(request: Request, query: JSON) -> Iterator[Event]:

@@ -21,7 +21,7 @@ from ._address import Address
 from ._arguments import check_callback, check_timeout
 from ._bookmark import HASH_DIGITS, Bookmark, OnHeight, hears_all_validators, parse_bookmark
 from ._clock import monotonic
-from ._errors import TEMPORARY, NotYetError, ResetError, UnreachableError
+from ._errors import TEMPORARY, NotYetError, RejectedError, ResetError, UnreachableError
 from ._node import MAX_DELAY, REQUEST_TIMEOUT, Node, describe_progress, encode_request, parse_response
 from ._pages import Request
 from ._results import JSON, Block, Event, Record
@@ -61,6 +61,7 @@ class Stream:
         self._on_height = on_height
 
         self._bookmark = Bookmark(topic, (1, 0), 0, node.network_id)
+        self._is_resumed = False  # from a bookmark
         self._deadline = math.inf
         self._reverts: int | None = None  # of the network at the first connection, or of a bookmark without a hash
 
@@ -68,6 +69,7 @@ class Stream:
         """Begins at a bookmark or a position."""
         if isinstance(first, str):
             self._bookmark = parse_bookmark(self._topic, first)
+            self._is_resumed = True
             if not self._bookmark.hash:  # any revert may have removed its block
                 self._reverts = self._bookmark.reverts
         else:
@@ -102,6 +104,11 @@ class Stream:
                     raise
                 if error.reason == "Backfilling":
                     self._node.prefer_block(self._bookmark.position[0])
+            except RejectedError as error:
+                if error.reason != "Pruned" or not self._is_resumed:
+                    raise
+                # The node advises a later start, which a bookmark would override.
+                raise RejectedError("Pruned", f"{error}; to skip the missing blocks, omit the bookmark") from None
 
             time.sleep(MAX_DELAY)
 
