@@ -65,6 +65,7 @@ func TestRequireAndImportShareClasses(t *testing.T) {
 		`import("posnet-client").then((m) => assert.equal(m.RejectedError, require("posnet-client").RejectedError))`)
 }
 
+// The first program must also work on an old network, which has pruned its first blocks.
 func TestReadme(t *testing.T) {
 	t.Parallel()
 	dir := newDirectory(t)
@@ -75,7 +76,7 @@ func TestReadme(t *testing.T) {
 	if !found {
 		t.Fatalf("the README's program has other addresses:\n%s", program)
 	}
-	write(t, dir, "pay.mjs", before+addresses(inprocess.Start(t, newDesign(t, 1), 0))+after)
+	write(t, dir, "pay.mjs", before+addresses(inprocess.StartPruned(t, newDesign(t, 1)))+after)
 
 	if got := mustRun(t, dir, nil, "node", "pay.mjs"); got != "50 invoice 7\n" {
 		t.Errorf("the program printed %q", got)

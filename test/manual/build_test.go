@@ -69,4 +69,11 @@ func TestGoApplications(t *testing.T) {
 			}
 		}
 	}
+
+	// The first program must also work on an old network, which has pruned its first blocks.
+	cmd := exec.CommandContext(t.Context(), filepath.Join(dir, "poll"), "tea")
+	cmd.Env = append(os.Environ(), "POSNET_URL="+inprocess.StartPruned(t, topologytest.New(dev)).Nodes[0].Addresses().API)
+	if out, err := cmd.CombinedOutput(); err != nil || string(out) != "tea 1\n" {
+		t.Errorf("on a pruned chain, the poll prints %q, %v", out, err)
+	}
 }

@@ -25,4 +25,7 @@ func (in installation) testPruning(t *testing.T) {
 	node.Start()
 
 	in.python(t, env, script, pending)
+
+	firstProgram := pythonBlock.FindStringSubmatch(in.read(t, "docs/python-client.md"))[1]
+	in.runExample(t, firstProgram, node.Addresses().API)
 }
