@@ -3,32 +3,11 @@ package inprocess
 import (
 	"errors"
 	"log/slog"
-	"testing"
 
 	"github.com/posnet/posnet/node/blockmeta"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/store"
-	"github.com/posnet/posnet/test/topologytest"
 )
-
-// StartPruned starts a network whose nodes have all pruned block 1. Its design must suit MintUntil.
-func StartPruned(t testing.TB, d *topologytest.Design) *Network {
-	t.Helper()
-
-	n := Start(t, d, 0)
-	n.MintUntil(3)
-	n.stop()
-
-	for _, v := range n.Nodes {
-		if err := v.PruneFirstBlock(); err != nil {
-			t.Fatalf("node %s: %v", v.Name, err)
-		}
-		v.Start()
-	}
-	n.AwaitConnected()
-
-	return n
-}
 
 // PruneFirstBlock deletes block 1 from the data of a stopped node. A running one prunes only after a thousand blocks.
 //
