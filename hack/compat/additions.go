@@ -101,9 +101,11 @@ func additions(release, tree *surface) []string {
 
 // covers reports whether a name is the entry or below it. "field v1alpha1 PosTest.status" covers
 // "field v1alpha1 PosTest.status.phase", but not "field v1alpha1 PosTest.statusText".
+//
+// In an entry, "…" stands for any text, because several commands can print one field.
 func covers(entry, name string) bool {
-	const separators = " .:/[(<"
+	const endOfName = `($|[ .:/[(<])`
 
-	rest, hasPrefix := strings.CutPrefix(name, entry)
-	return hasPrefix && (rest == "" || strings.ContainsAny(rest[:1], separators))
+	pattern := "^" + strings.ReplaceAll(regexp.QuoteMeta(entry), "…", ".*") + endOfName
+	return regexp.MustCompile(pattern).MatchString(name)
 }

@@ -92,11 +92,20 @@ func TestListThatDoesNotAllowAnAddition(t *testing.T) {
 	for name, list := range map[string]string{
 		"no reason":       "flag posnet up --directory",
 		"part of a word":  "flag posnet up --dir # a reason",
+		"another ending":  "flag … --dir # a reason",
 		"only a comment":  "# flag posnet up --directory",
 		"an unused entry": "flag posnet up --directory # a reason\nmetric gone # a reason",
 	} {
 		if out, err := verdictOfAdditions(t, &surface{}, tree, list); err == nil {
 			t.Errorf("a list with %s passes:\n%s", name, out)
 		}
+	}
+}
+
+func TestEntryCoversAFieldOfSeveralCommands(t *testing.T) {
+	tree := &surface{features: features{"output posnet up .status.size": nil, "output posnet fork .status.size": nil}}
+
+	if out, err := verdictOfAdditions(t, &surface{}, tree, "output ….status.size # a reason"); err != nil {
+		t.Errorf("the listed additions fail:\n%s", out)
 	}
 }
