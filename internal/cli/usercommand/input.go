@@ -7,6 +7,8 @@ import (
 	"os/exec"
 
 	"golang.org/x/term"
+
+	"github.com/posnet/posnet/internal/cli/output"
 )
 
 // connectInput gives the standard input to a command that will run in a group of its own, until ctx ends.
@@ -18,7 +20,7 @@ func connectInput(ctx context.Context, command *exec.Cmd) error {
 		command.Stdin = os.Stdin
 		return nil
 	}
-	if !isInForeground() { // the command would wait for input that belongs to the shell
+	if !output.IsInForeground() { // the command would wait for input that belongs to the shell
 		return nil
 	}
 

@@ -9,18 +9,9 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/posnet/posnet/internal/cli/output"
 )
-
-// isInForeground reports whether this process runs in the foreground of a terminal that the user sees.
-func isInForeground() bool {
-	for _, fd := range []int{unix.Stdin, unix.Stdout, unix.Stderr} {
-		if group, err := unix.IoctlGetInt(fd, unix.TIOCGPGRP); err == nil {
-			return group == syscall.Getpgrp()
-		}
-	}
-
-	return false
-}
 
 // inputInterval is the longest delay of a typed line.
 const inputInterval = 50 * time.Millisecond
@@ -33,7 +24,7 @@ func awaitInput(ctx context.Context) bool {
 		readable.Set(unix.Stdin)
 
 		// On macOS, poll does not support all terminals.
-		if n, err := unix.Select(unix.Stdin+1, &readable, nil, nil, &unix.Timeval{}); err == nil && n > 0 && isInForeground() {
+		if n, err := unix.Select(unix.Stdin+1, &readable, nil, nil, &unix.Timeval{}); err == nil && n > 0 && output.IsInForeground() {
 			return true
 		}
 		time.Sleep(inputInterval)

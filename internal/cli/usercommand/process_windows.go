@@ -5,9 +5,6 @@ import (
 	"os"
 )
 
-// isInForeground is always true: a console sends Ctrl-C to all of its processes.
-func isInForeground() bool { return true }
-
 // awaitInput leaves the wait to the read, so the first line after the end of a command is lost.
 func awaitInput(ctx context.Context) bool { return ctx.Err() == nil }
 

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/basics/processgroup"
+	"github.com/posnet/posnet/internal/cli/output"
 )
 
 const (
@@ -69,7 +70,7 @@ func supervise(ctx context.Context, command *exec.Cmd, signals <-chan os.Signal,
 			}
 			return exitCode(command.ProcessState), err
 		case s := <-signals:
-			if s == os.Interrupt && isInForeground() {
+			if s == os.Interrupt && output.IsInForeground() {
 				continue // the terminal sends Ctrl-C to the command too, and an interactive one continues
 			}
 			send(s)
