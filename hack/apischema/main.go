@@ -1,6 +1,6 @@
-// Command apischema writes the OpenAPI and AsyncAPI documents that nodes serve, and the TypeScript declarations of
-// the messages. It derives them from operations.All, the Go types of the API and their comments. Run it in the root
-// of the repository: "make manifests".
+// Command apischema writes the OpenAPI and AsyncAPI documents that nodes serve, the TypeScript declarations of the
+// messages, and the clients' lists of operations. It derives them from operations.All, the Go types of the API and their
+// comments. Run it in the root of the repository: "make manifests".
 package main
 
 import (
@@ -44,7 +44,12 @@ func run(dir string) error {
 		}
 	}
 
-	return writeDeclarations(filepath.Join(dir, "../../web/client/messages.d.ts"))
+	root := filepath.Join(dir, "../../..")
+	if err := writeLists(root); err != nil {
+		return err
+	}
+
+	return writeDeclarations(filepath.Join(root, "node/web/client/messages.d.ts"))
 }
 
 func writeFile(path string, data []byte) error {

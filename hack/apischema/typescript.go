@@ -49,7 +49,7 @@ func writeDeclarations(file string) error {
 		return fmt.Errorf("typescript.yaml: %w", err)
 	}
 
-	parts := []string{d.Preamble}
+	parts := []string{d.Preamble, readOpDeclaration()}
 	for _, name := range slices.Sorted(maps.Keys(d.Exports)) {
 		s := d.schemas[name]
 		if s == nil {

@@ -151,3 +151,5 @@ preamble: |
     certified?: boolean;
     minHeight?: number;
   }
+
+  export type Op = keyof Requests;

@@ -1,7 +1,9 @@
 import json
 import subprocess
 import sys
+from concurrent.futures import ThreadPoolExecutor
 from itertools import islice
+from urllib.parse import urlsplit
 
 import pytest
 
@@ -15,6 +17,7 @@ from posnet import (
     _pages,
     parse_account,
 )
+from proxy import Proxy
 
 
 def test_none_not_yet_and_no_such_thing(client, shop):
@@ -133,3 +136,22 @@ next(blocks)
 """
     result = subprocess.run([sys.executable, "-c", program], capture_output=True, timeout=60, check=True)
     assert result.stderr == b""
+
+
+def test_winners_include_the_own_block_behind_a_lagging_node(start_network):
+    network = start_network()
+    network.fault("partition bob")
+
+    def forward_while_bob_is_behind(request):
+        with ThreadPoolExecutor() as pool:
+            response = pool.submit(balancer.forward, request)
+            network.fault("clear")
+            return response.result()
+
+    with Proxy(network.urls[0]) as balancer:
+        client = Client(balancer.address)
+        paid = client.transfer("dev0", "dev1", 1)
+
+        balancer.target = ("127.0.0.1", urlsplit(network.urls[1]).port)
+        balancer.once("winners", forward_while_bob_is_behind)
+        assert paid.height in [winner["height"] for winner in client.call("winners")["winners"]]

@@ -1,5 +1,6 @@
 // Package operations defines the operations of the client API in one table. node/rpc checks requests against it.
-// "make manifests" derives the schemas and the TypeScript declarations from it, and the web page reads those schemas.
+// "make manifests" derives the schemas, the TypeScript declarations and the clients' lists from it, and the web page reads
+// those schemas.
 package operations
 
 import "github.com/posnet/posnet/node/rpc/message"
@@ -12,6 +13,7 @@ type Operation struct {
 	Result  any     // a value of the response's type
 
 	Alternative     string // an optional argument that replaces the required ones
+	ChangesNode     bool   // the operation changes the pool or the behavior of the node, so a client must not repeat it
 	NeedsConnection bool   // the operation changes the state of a websocket, so HTTP does not offer it
 }
 

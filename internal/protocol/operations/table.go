@@ -57,7 +57,8 @@ var All = []Operation{
 			Required("pool", records, ""),
 			Flag("details", "Return the state of each record. The default with an id."),
 		},
-		Result: message.Merge{},
+		Result:      message.Merge{},
+		ChangesNode: true,
 	},
 	{
 		Name:    message.OpBlocks,
@@ -224,7 +225,8 @@ var All = []Operation{
 			Optional("notices", []message.FaultNotice{}, "The faults of the whole network, for the status."),
 			Flag("forge", ""),
 		},
-		Result: message.FaultStatus{},
+		Result:      message.FaultStatus{},
+		ChangesNode: true,
 	},
 	{
 		Name:    message.OpHistory,
@@ -277,7 +279,8 @@ var All = []Operation{
 			Optional("duration", Integer{Max: int64(message.MaxMiningDuration)}, "Nanoseconds."),
 			Optional("absent", []types.PublicKey{}, "The validators whose missing votes count as downtime."),
 		},
-		Result: message.MiningStatus{},
+		Result:      message.MiningStatus{},
+		ChangesNode: true,
 	},
 	{
 		Name:    message.OpRounds,

@@ -1,7 +1,8 @@
 // The types of client.js and of the package posnet-client.
 import type { ChainEvent, EventFilter, EventPage, EventQuery } from "./events.js";
 import type {
-  Balance, CommittedRecord, Delegations, History, NodeEvent, Participant, Proof, RecordState, Requests, Responses,
+  Balance, CommittedRecord, Delegations, History, NodeEvent, Op, Participant, Proof, ReadOp, RecordState, Requests,
+  Responses,
 } from "./messages.js";
 import type { ChainRecord, DoubleSign, Header, Key, Place, RecordBody, SignedStake, Validator } from "./protocol.js";
 
@@ -14,9 +15,6 @@ export type Address = string | URL;
 
 /** A key, or the name of a dev account. */
 export type Signer = Key | `dev${number}`;
-
-export type Op = keyof Requests;
-export type ReadOp = Exclude<Op, "merge" | "subscribe" | "unsubscribe" | "join" | "leave" | "faults" | "mine">;
 
 /** The parameters after an operation. Its arguments are optional if it requires none. */
 export type Arguments<O extends Op, Last = false> = Record<string, never> extends Requests[O]

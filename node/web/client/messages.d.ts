@@ -51,6 +51,10 @@ export interface BlockOptions {
   minHeight?: number;
 }
 
+export type Op = keyof Requests;
+
+export type ReadOp = Exclude<Op, "merge" | "subscribe" | "unsubscribe" | "join" | "leave" | "faults" | "mine">;
+
 /** Balance is the response of op balance. */
 export interface Balance {
   account: string;
