@@ -5,7 +5,6 @@ package usercommand
 import (
 	"context"
 	"os"
-	"syscall"
 	"time"
 
 	"golang.org/x/sys/unix"
