@@ -1,5 +1,7 @@
 """Each test of pytest begins with the state that its own fixtures have prepared, in any order."""
 
+import re
+
 import pytest
 
 # Each fixture pays another power of two, so a balance shows which of them have an effect.
@@ -156,3 +158,52 @@ def test_after_the_revert(reverting_network, closing): assert closing == 0
 def test_a_reader_ends_with_what_it_saw(pytester):
     pytester.makepyfile(READERS)
     pytester.runpytest_subprocess("-v", "-p", "no:randomly").assert_outcomes(passed=7)
+
+
+FETCHING = """
+import pytest
+from posnet.testing import Network
+
+@pytest.fixture(scope="session")
+def prepared_network():
+    with Network(sample="single") as network:
+        yield network
+
+def sell(network): network.client.mint("label:till", 50)
+
+@pytest.fixture(scope="module")
+def sale(prepared_network): sell(prepared_network)
+
+@pytest.fixture(scope="module")
+def module_fetches_sale(request): request.getfixturevalue("sale")
+
+@pytest.fixture
+def function_fetches_sale(request): request.getfixturevalue("sale")
+
+@pytest.fixture(scope="module")
+def module_fetches_network(request): sell(request.getfixturevalue("prepared_network"))
+
+@pytest.fixture(scope="session")
+def session_fetches_network(request): sell(request.getfixturevalue("prepared_network"))
+
+def till(network): return network.client.balance("label:till")
+
+def test_sale(FIXTURE, reverting_network): assert till(reverting_network) == 50
+def test_no_sale(reverting_network): print("till:", till(reverting_network))
+def test_sale_again(FIXTURE, reverting_network): print("till:", till(reverting_network))
+"""
+
+
+@pytest.mark.parametrize(
+    "fixture",
+    ["sale", "function_fetches_sale", "module_fetches_sale", "module_fetches_network", "session_fetches_network"],
+)
+def test_a_fetched_fixture_is_isolated_or_causes_a_warning(pytester, fixture):
+    pytester.makepyfile(FETCHING.replace("FIXTURE", fixture))
+    result = pytester.runpytest_subprocess("-s", "-W", "error", "-p", "no:randomly")
+    result.assert_outcomes(passed=3)
+
+    output = result.stdout.str()
+    is_isolated = re.findall(r"till: (\d+)", output) == ["0", "50"]
+    has_warning = "getfixturevalue" in output
+    assert has_warning != is_isolated

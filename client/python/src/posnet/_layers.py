@@ -21,6 +21,7 @@ from typing import Any
 from ._address import Address
 from ._errors import PosnetError
 from ._node import Node
+from ._warnings import warn
 from ._writers import writes
 from .testing import Checkpoint, Network
 
@@ -128,6 +129,10 @@ class Layers:
         has_changed = self._state != earlier if depends else self._state.actions != earlier.actions
         has_seen_a_test = self.is_used and self._state.actions != self._saved_actions
 
+        is_permanent = has_changed and not depends and not self.is_used  # _count_kept keeps such a layer
+        if is_permanent:
+            _warn_of_order(fixture)
+
         if has_changed:
             self._push(fixture, request, plan)
         elif depends and has_seen_a_test:
@@ -136,6 +141,11 @@ class Layers:
             _track(self._stack[-1].readers, fixture, request)
 
         del self._unsaved[fixture]
+
+    def check_starter(self, fixture: Any) -> None:
+        """Warns if a fixture that has fetched the new network has also changed it. No layer has that change."""
+        if not self.network.is_closed and self._read_state().actions != self._saved_actions:
+            _warn_of_order(fixture)
 
     def _push(self, fixture: Any, request: Any, plan: Plan) -> None:
         """Saves the result of a fixture. If that has faults or waiting records, the fixture runs for each test."""
@@ -218,6 +228,14 @@ class Layers:
         """Deletes the checkpoints, which would outlast the tests on an attached network."""
         while self._stack:
             self._pop()
+
+
+def _warn_of_order(fixture: Any) -> None:
+    """Only arguments reveal which tests need a fixture. Undoing it for all others could break a suite that passes."""
+    warn(
+        f"the chain has changed during the fixture {fixture.argname}, so results can depend on the order of tests: "
+        "request that fixture and prepared_network as arguments, not with getfixturevalue"
+    )
 
 
 def _track(requests: dict[Any, Any], fixture: Any, request: Any) -> None:

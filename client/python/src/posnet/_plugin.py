@@ -189,6 +189,10 @@ class _Isolation:
             elif layers.count_writes() != writes:
                 layers.add_unsaved(fixture, request)
 
+        for layers in self.layers.values():
+            if layers not in earlier_writes:
+                layers.check_starter(fixture)
+
         return outcome
 
     def _record(self, layers: Layers, fixture: Any, request: Any) -> None:
