@@ -1,8 +1,9 @@
-"""Requests share connections, and no caller can tell."""
+"""The client of a started network keeps connections, and no caller can tell. All others close theirs."""
 
 import http.client
 import json
 import os
+import socket
 import subprocess
 import sys
 import threading
@@ -15,6 +16,8 @@ from urllib.request import ProxyHandler, build_opener
 import pytest
 
 from posnet import Client, Key, UnknownOutcomeError, _connections
+from posnet._node import create_node
+from posnet.testing import Network
 
 
 class Gateway(ThreadingHTTPServer):
@@ -26,6 +29,7 @@ class Gateway(ThreadingHTTPServer):
         self.address = f"127.0.0.1:{self.server_address[1]}"
 
         self.requests = []  # the client's port and the operation
+        self.content_types = set()
         self.open_ports = set()
         self.changed = threading.Condition()
         self.before_response = lambda op: None  # can raise OSError to close the connection instead
@@ -69,6 +73,7 @@ class Handler(BaseHTTPRequestHandler):
         body = self.rfile.read(int(self.headers["Content-Length"]))
         op = json.loads(body)["op"]
         self.server.requests.append((self.client_address[1], op))
+        self.server.content_types.add(self.headers["Content-Type"])
 
         try:
             reply = self.opener.open(self.server.target, body)
@@ -78,7 +83,7 @@ class Handler(BaseHTTPRequestHandler):
             text = reply.read()
 
         self.server.before_response(op)
-        self.close_connection = self.server.closes_silently
+        self.close_connection |= self.server.closes_silently
         self.wfile.write(b"HTTP/1.1 %d -\r\nContent-Length: %d\r\n\r\n%s" % (reply.status, len(text), text))
 
 
@@ -92,15 +97,48 @@ def gateway(shared, payer, monkeypatch):
         gateway.shutdown()
 
 
+def keeping_client(gateway, **options):
+    """Returns a client like that of a started network, whose connections the test can see."""
+    node = create_node(gateway.address, "")
+    node.keeps_connections = True
+
+    return Client(node, **options)
+
+
+@pytest.mark.parametrize("source", ["address", "list", "environment", "attached helper"])
+def test_a_gateway_of_the_user_gets_json_and_no_idle_connection(gateway, monkeypatch, payer, shop, source):
+    monkeypatch.setenv("POSNET_URLS", f"ws://{gateway.address}/ws")
+    monkeypatch.delenv("POSNET_URL", raising=False)
+
+    if source == "attached helper":
+        with Network(attach=True) as network:
+            client = network.client
+    else:
+        client = Client({"address": gateway.address, "list": [gateway.address], "environment": None}[source])
+    client.transfer(payer, shop, 1)
+
+    assert gateway.content_types == {"application/json"}
+    gateway.await_open(0)
+
+
+def test_a_started_network_keeps_its_connection(solo, monkeypatch):
+    monkeypatch.setattr(_connections, "_MAX_AGE", 3600)
+    solo.reset()  # replaces the client, and ends the earlier connections
+    solo.client.status()
+
+    monkeypatch.setattr(socket.socket, "connect", lambda *args: pytest.fail("the client connects again"))
+    assert solo.client.balance("dev0") == 1000
+
+
 def test_clients_share_one_connection(gateway, payer, shop):
     for _ in range(3):
-        Client(gateway.address).transfer(payer, shop, 1, wait=False)
+        keeping_client(gateway).transfer(payer, shop, 1, wait=False)
 
     assert len(gateway.ports()) == 1
 
 
 def test_a_tool_that_replaces_the_connection_sees_each_request(gateway, monkeypatch):
-    client = Client(gateway.address)
+    client = keeping_client(gateway)
     seen = []
 
     class Recorder(http.client.HTTPConnection):  # as in vcrpy
@@ -116,14 +154,14 @@ def test_a_tool_that_replaces_the_connection_sees_each_request(gateway, monkeypa
 
 def test_an_old_connection_is_replaced(gateway, monkeypatch):
     monkeypatch.setattr(_connections, "_MAX_AGE", 0)
-    Client(gateway.address).status()
+    keeping_client(gateway).status()
 
     assert len(gateway.ports()) == 2
     gateway.await_open(1)
 
 
 def test_a_closed_connection_does_not_get_a_merge(gateway, payer, shop):
-    client = Client(gateway.address, timeout=0)
+    client = keeping_client(gateway, timeout=0)
     request = client._node.request
 
     def request_and_await_close(op, **args):
@@ -137,14 +175,14 @@ def test_a_closed_connection_does_not_get_a_merge(gateway, payer, shop):
 
 
 def test_a_read_survives_the_loss_of_a_reused_connection(gateway):
-    client = Client(gateway.address, timeout=0)
+    client = keeping_client(gateway, timeout=0)
     gateway.lose_next_response("status")
 
     assert client.status()["networkId"] == client.network_id
 
 
 def test_a_merge_is_sent_once(gateway, client, payer, shop):
-    hasty = Client(gateway.address, timeout=0)
+    hasty = keeping_client(gateway, timeout=0)
     gateway.lose_next_response("merge")
 
     with pytest.raises(UnknownOutcomeError) as caught:
@@ -155,7 +193,7 @@ def test_a_merge_is_sent_once(gateway, client, payer, shop):
 
 
 def test_threads_get_their_own_responses_and_leave_few_connections(gateway):
-    client, accounts = Client(gateway.address), [Key.generate().account for _ in range(20)]
+    client, accounts = keeping_client(gateway), [Key.generate().account for _ in range(20)]
     barrier = threading.Barrier(len(accounts), timeout=60)
     gateway.before_response = lambda op: barrier.wait()
 
@@ -173,6 +211,7 @@ atexit.register(lambda: client.status())  # runs after the handlers of the packa
 
 import posnet
 posnet._connections._MAX_AGE = 3600
+posnet._node.Node.keeps_connections = True
 client = posnet.Client({gateway.address!r})
 
 if os.fork() == 0:

@@ -93,6 +93,7 @@ class Layers:
 
         statuses = []
         for node in self._nodes.values():
+            node.keeps_connections = self.network._node.keeps_connections
             with suppress(PosnetError):  # it is stopped
                 statuses.append(node.request("status"))
 

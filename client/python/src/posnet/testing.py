@@ -160,6 +160,7 @@ class Network:
 
     def _connect(self, timeout: float) -> None:
         self._node = HealthyNode(list(map(Address, self.urls)))
+        self._node.keeps_connections = not self.is_attached  # POSNET_URLS can name a gateway
         self.client = retry(lambda: Client(self._node), timeout)
 
     def account(self, index: SupportsIndex) -> Key:
