@@ -1,10 +1,12 @@
 import logging
 import pickle
+import re
 from base64 import b64encode
 
 import pytest
 
 from posnet import Client, UnreachableError
+from proxy import Handler
 
 CREDENTIALS = "me:ses%40ame,1"
 ENCODED = b64encode(b"me:ses@ame,1").decode()
@@ -65,3 +67,14 @@ def test_a_list_of_addresses(shared, proxy, payer):
         Client([])
     with pytest.raises(TypeError, match="type int"):
         Client(9000)
+
+
+def test_a_proxy_without_websockets(proxy, monkeypatch):
+    relay = Handler.relay_websocket
+
+    def relay_without_upgrade(handler, head):
+        relay(handler, re.sub(rb"(Upgrade|Connection): .*\n", b"", head))
+
+    monkeypatch.setattr(Handler, "relay_websocket", relay_without_upgrade)
+    with pytest.raises(UnreachableError, match=r"proxy .* Upgrade"):
+        next(Client(proxy.address).follow_blocks(timeout=0.01))

@@ -13,7 +13,7 @@ from contextlib import closing
 from functools import partial
 from typing import Any, TypeVar, Union
 
-from websockets.exceptions import WebSocketException
+from websockets.exceptions import InvalidStatus, WebSocketException
 from websockets.sync.client import connect
 from websockets.sync.connection import Connection
 
@@ -137,7 +137,7 @@ class Stream:
             while self._node.address is address and os.getpid() == pid:
                 yield from self._receive(socket)
         except (OSError, EOFError, WebSocketException) as error:
-            raise UnreachableError("Unreachable", f"the websocket to {address} failed: {error}") from None
+            raise UnreachableError("Unreachable", f"the websocket to {address} failed: {_explain(error)}") from None
         finally:
             if socket and os.getpid() != pid:
                 socket.socket.close()  # only the child's descriptor: the parent keeps its connection
@@ -232,6 +232,13 @@ def _request(address: Address, socket: Connection, op: str, /, **args: Any) -> J
     """Needs a websocket without a subscription, whose next frame is the response."""
     socket.send(encode_request(op, args))
     return parse_response(address, socket.recv(REQUEST_TIMEOUT))
+
+
+def _explain(error: Exception) -> str:
+    if isinstance(error, InvalidStatus) and error.response.status_code == 400:
+        return f"{error}; a proxy has probably dropped the header Upgrade: let it forward websockets"
+
+    return str(error)
 
 
 def _connect(address: Address) -> Connection:
