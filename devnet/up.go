@@ -286,8 +286,13 @@ func (m *networkMonitor) needsStatus() bool {
 
 // poll returns a snapshot in which the advice of the conditions selects the network.
 func (m *networkMonitor) poll(ctx context.Context) *watch.Snapshot {
-	targets := m.network.Targets()
+	state := m.network.supervisor.State()
+
+	targets := state.Network
 	targets.Flags = m.network.supervisor.Journal.Flags()
+	if state.Genesis != nil {
+		targets.Origin = state.Genesis.Origin
+	}
 
 	return m.watcher.Poll(ctx, targets)
 }

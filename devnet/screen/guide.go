@@ -13,8 +13,10 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/devnet/watch"
+	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/basics/shell"
 	"github.com/posnet/posnet/node/blockbuilder"
+	"github.com/posnet/posnet/node/genesis"
 )
 
 // The guide shows how to use a new chain: the next commands, the accounts and the address for clients. It outlasts the first
@@ -80,7 +82,7 @@ func (m Model) guideCommands() []string {
 // withGuide puts the guide before the rows of the addresses. A blank row follows its commands if the result still fits into room.
 func (m Model) withGuide(addresses []string, room int) []string {
 	commands := m.guideCommands()
-	access := []string{labeledRow("accounts", describeFunds(&m.snap.Manifest.Spec)), labeledRow("client API", advertisedNode(m.snap).URL())}
+	access := []string{labeledRow("accounts", describeFunds(m.snap)), labeledRow("client API", advertisedNode(m.snap).URL())}
 
 	if len(commands)+len(access)+len(addresses) < room {
 		commands = append(commands, "")
@@ -88,8 +90,19 @@ func (m Model) withGuide(addresses []string, room int) []string {
 	return slices.Concat(commands, access, addresses)
 }
 
-func describeFunds(spec *v1alpha1.PosNetworkSpec) string {
+func describeOrigin(o *genesis.Origin) string {
+	return fmt.Sprintf("from a snapshot of network %s at height %d", printable.Line(o.Name, maxOriginBytes), o.Height)
+}
+
+// maxOriginBytes limits the name of a network that a file has supplied.
+const maxOriginBytes = 64
+
+func describeFunds(s *watch.Snapshot) string {
+	spec := &s.Manifest.Spec
+
 	switch dev := spec.Ledger.DevAccounts; {
+	case s.Origin != nil:
+		return describeOrigin(s.Origin)
 	case dev != nil && dev.Count == 1:
 		return fmt.Sprintf("dev0 starts with %s tokens", formatStake(dev.Balance))
 	case dev != nil:

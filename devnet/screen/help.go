@@ -134,6 +134,12 @@ func devAccounts(s *watch.Snapshot) string {
 	switch {
 	case dev == nil:
 		return ""
+	case s.Origin != nil:
+		return "accounts keep their tokens " + describeOrigin(s.Origin) + "; the keys of the dev accounts are public"
+	case s.Status.Height > 0 && dev.Count == 1: // blocks may have moved the tokens
+		return fmt.Sprintf("account dev0 started with %d tokens; its key is public", dev.Balance)
+	case s.Status.Height > 0:
+		return fmt.Sprintf("accounts dev0 to dev%d started with %d tokens each; their keys are public", dev.Count-1, dev.Balance)
 	case dev.Count == 1:
 		return fmt.Sprintf("account dev0 has %d tokens; its key is public", dev.Balance)
 	}

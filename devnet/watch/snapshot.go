@@ -8,6 +8,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/nodemonitor"
+	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -28,6 +29,8 @@ type Network struct {
 
 	Reverts uint32 // how often the network went back to a checkpoint
 	Flags   string // for advice: see conditions.Observation
+
+	Origin *genesis.Origin // the snapshot whose accounts the genesis has; nil: it has only those of the manifest
 }
 
 // History identifies one sequence of blocks. It changes with each reset and each revert.
