@@ -3,6 +3,7 @@ package store
 import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/posnet/posnet/internal/basics/atomicfile"
 	"github.com/posnet/posnet/node/internal/workcount"
 )
 
@@ -35,7 +36,11 @@ func (h hostFS) ReuseForWrite(from, to string, category vfs.DiskWriteCategory) (
 	return h.wrap(h.FS.ReuseForWrite(from, to, category))
 }
 
-func (h hostFS) OpenDir(name string) (vfs.File, error) { return h.wrap(h.FS.OpenDir(name)) }
+func (h hostFS) OpenDir(name string) (vfs.File, error) {
+	dir, err := h.FS.OpenDir(name)
+
+	return h.wrap(hostDir{dir}, err)
+}
 
 func (h hostFS) Unwrap() vfs.FS { return h.FS }
 
@@ -48,6 +53,10 @@ func (h hostFS) wrap(f vfs.File, err error) (vfs.File, error) {
 	}
 	return syncedFile{f}, nil
 }
+
+type hostDir struct{ vfs.File }
+
+func (d hostDir) Sync() error { return atomicfile.IgnoreUnsupported(d.File.Sync()) }
 
 type syncedFile struct{ vfs.File }
 

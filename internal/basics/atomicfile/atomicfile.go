@@ -112,5 +112,15 @@ func SyncDir(disk vfs.FS, dir string) error {
 		return err
 	}
 
-	return errors.Join(d.Sync(), d.Close())
+	return errors.Join(IgnoreUnsupported(d.Sync()), d.Close())
+}
+
+// IgnoreUnsupported takes the result of a directory's sync. It returns nil if the file system cannot sync directories, such
+// as the shared directory of a virtual machine. Any other failure can lose an entry, and remains.
+func IgnoreUnsupported(err error) error {
+	if errors.Is(err, syscall.EINVAL) || errors.Is(err, syscall.ENOTSUP) {
+		return nil
+	}
+
+	return err
 }
