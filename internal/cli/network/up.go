@@ -205,7 +205,7 @@ func (f *upFlags) runOptions(out, errs io.Writer) (devnet.RunOptions, error) {
 	if f.output != "" || f.awaitsReady() {
 		o.Out = io.Discard
 	} else {
-		o.Screen = !f.plain && output.IsTerminal(out) && os.Getenv("TERM") != "dumb"
+		o.Screen = !f.plain && f.ownsTerminal(out) && os.Getenv("TERM") != "dumb"
 	}
 	return o, nil
 }

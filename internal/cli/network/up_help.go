@@ -12,8 +12,8 @@ makes a block as soon as you send a transfer.
 --sample runs a sample of "posnet init" without writing a file, and --spec
 changes its settings. To continue its chain later, repeat these flags.
 
-On a terminal, a live screen shows the network. Otherwise, or with --plain, the
-command prints a line for each block.
+In the foreground of a terminal, a live screen shows the network. Otherwise, or
+with --plain, the command prints a line for each block.
 
 You can edit the manifest while the network runs. Changes to stakes, validators,
 builder rules and timeouts take effect when you save the file. The settings for
