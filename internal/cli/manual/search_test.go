@@ -56,6 +56,16 @@ func TestSearchSelectsAndOrders(t *testing.T) {
 	}
 }
 
+// Looking for each word of a pasted text in each section takes many seconds.
+func TestSearchEndsAtMissingWord(t *testing.T) {
+	s := section{Part: markdown.Parts("# Guide\nAn upgrade takes time.\n")[0]}
+	var unusable *regexp.Regexp
+
+	if _, ok := matchSection(s, []*regexp.Regexp{wordPattern("upgrade"), wordPattern("disk"), unusable}); ok {
+		t.Error("the section matches without one of the words")
+	}
+}
+
 // The results fit on a small terminal, and the command of each prints a text with the word.
 func TestResultsLeadToTheWord(t *testing.T) {
 	for word, wanted := range map[string]string{
