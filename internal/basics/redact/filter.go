@@ -43,12 +43,20 @@ func addressVariables(environ []string) (values []string) {
 }
 
 // String returns text without the passwords.
-func (f Filter) String(text string) string {
-	lower := lowerASCII(text)
-	isHidden := make([]bool, len(text))
+func (f Filter) String(text string) string { return f.Between("", text, "") }
+
+// Between returns a part of a longer text without the passwords, also those that begin before it or end after it.
+func (f Filter) Between(before, text, after string) string {
+	if len(f.secrets) == 0 {
+		return text
+	}
+
+	lower := lowerASCII(before + text + after)
+	isHidden := make([]bool, len(lower))
 	for _, s := range f.secrets {
 		s.mark(lower, isHidden)
 	}
+	isHidden = isHidden[len(before):]
 
 	var out strings.Builder
 	for i := range len(text) {

@@ -128,7 +128,7 @@ func (c *checker) run(ctx context.Context, dir string, options requirements.Opti
 
 func (c *checker) startAndCheck(ctx context.Context, dir string, options requirements.Options) (requirements.Outcome, *testreport.Command) {
 	command := &testreport.Command{Line: printable.Escape(shell.Words(redact.Words(c.command)...)), Start: time.Now()}
-	process := server.Start(dir, c.command)
+	process := server.Start(dir, c.command, redact.FromContext(ctx))
 
 	options.Failure = process.Failure
 	options.StartTimeout = max(options.StartTimeout, minStartTimeout)

@@ -213,12 +213,16 @@ func (c *CommandCheck) execute(ctx context.Context, command *exec.Cmd) {
 	defer cancel()
 
 	setReady := sync.OnceFunc(func() { close(c.ready) })
-	transcript := &usercommand.Transcript{OnPrompt: c.progress.ShowPrompt, OnLine: func(line string) {
-		c.progress.PrintOutput(line)
-		if c.flags.readyLine != nil && c.flags.readyLine.MatchString(line) {
-			setReady()
-		}
-	}}
+	transcript := &usercommand.Transcript{
+		Passwords: redact.FromContext(ctx),
+		OnPrompt:  c.progress.ShowPrompt,
+		OnLine:    c.progress.PrintOutput,
+		OnUnfilteredLine: func(line string) {
+			if c.flags.readyLine != nil && c.flags.readyLine.MatchString(line) {
+				setReady()
+			}
+		},
+	}
 	command.Stdout = transcript
 	command.Stderr = transcript
 

@@ -56,7 +56,11 @@ func hidePasswords(r *testreport.Run, passwords redact.Filter) {
 	for i := range status.Steps {
 		status.Steps[i].Message = passwords.String(status.Steps[i].Message)
 	}
+	for i := range status.Checks {
+		status.Checks[i].Evidence = passwords.String(status.Checks[i].Evidence)
+	}
 
+	status.Cause = passwords.String(status.Cause)
 	r.Logs = passwords.String(r.Logs)
 }
 

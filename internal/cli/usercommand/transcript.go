@@ -8,6 +8,7 @@ import (
 	"github.com/charmbracelet/x/ansi"
 
 	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/basics/redact"
 )
 
 // The limits of a transcript keep reports small. Test runners print their summary last, so the tail gets more.
@@ -17,12 +18,21 @@ const (
 	maxLineBytes = 4 << 10 // longer lines are wrapped
 )
 
-// Transcript is a writer that keeps the first and last lines of a command's output as printable text.
+// Transcript is a writer that keeps the first and last lines of a command's output as printable text without passwords.
 type Transcript struct {
-	OnLine   func(string) // receives every line
-	OnPrompt func(string) // optional; receives the incomplete last line after each write, if there is one
+	Passwords redact.Filter
 
-	line      []byte // incomplete
+	OnLine           func(string) // receives every line
+	OnPrompt         func(string) // optional; receives the incomplete last line after each write, if there is one
+	OnUnfilteredLine func(string) // optional; receives every line with its passwords, and must not show it
+
+	line []byte // incomplete
+
+	// A long line can wrap within a password. So each of its parts is held until the next one is complete.
+	isWrapped  bool
+	held       string
+	beforeHeld string
+
 	head      strings.Builder
 	tail      []string
 	tailBytes int
@@ -32,16 +42,19 @@ type Transcript struct {
 func (t *Transcript) Write(data []byte) (int, error) {
 	for _, b := range data {
 		isFull := len(t.line) >= maxLineBytes && utf8.RuneStart(b) || len(t.line) >= maxLineBytes+utf8.UTFMax
-		if b == '\n' || isFull {
+		if b == '\n' {
 			t.endLine()
+			continue
 		}
-		if b != '\n' {
-			t.line = append(t.line, b)
+
+		if isFull {
+			t.wrapLine()
 		}
+		t.line = append(t.line, b)
 	}
 
 	if t.OnPrompt != nil && len(t.line) > 0 {
-		t.OnPrompt(t.printableLine())
+		t.OnPrompt(t.Passwords.Between(t.held, t.printableLine(), ""))
 	}
 	return len(data), nil
 }
@@ -53,10 +66,32 @@ func (t *Transcript) printableLine() string {
 	return printable.Escape(strings.ReplaceAll(ansi.Strip(line), "\t", "    "))
 }
 
-func (t *Transcript) endLine() {
-	line := t.printableLine()
+// wrapLine holds the incomplete line, and adds the part that was held before.
+func (t *Transcript) wrapLine() {
+	part := t.printableLine()
 	t.line = t.line[:0]
+
+	if t.isWrapped {
+		t.addHeld(part)
+	}
+	t.isWrapped = true
+	t.beforeHeld, t.held = t.held, part
+}
+
+func (t *Transcript) endLine() {
+	t.wrapLine()
+	t.addHeld("")
+
+	t.isWrapped = false
+	t.beforeHeld, t.held = "", ""
+}
+
+func (t *Transcript) addHeld(next string) {
+	line := t.Passwords.Between(t.beforeHeld, t.held, next)
 	t.OnLine(line)
+	if t.OnUnfilteredLine != nil {
+		t.OnUnfilteredLine(t.held)
+	}
 
 	line += "\n"
 	if len(t.tail) == 0 && t.head.Len()+len(line) <= maxHeadBytes {

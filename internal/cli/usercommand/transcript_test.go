@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/basics/redact"
 	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
 )
 
@@ -24,6 +25,25 @@ func TestTranscriptIsPrintable(t *testing.T) {
 
 		if got := transcript.Finish(); got != want || live != want {
 			t.Errorf("%q: kept %q, showed %q, want %q", in, got, live, want)
+		}
+	}
+}
+
+// Only the passwords contain the letter z. The line wraps at each position of an address, and arrives in two writes.
+func TestTranscriptHasNoPassword(t *testing.T) {
+	for _, address := range []string{"http://me:zzzz@host", "http://zzzz@host", "http://host/?token=zzzz"} {
+		for cut := range len(address) + 1 {
+			shown := ""
+			transcript := Transcript{Passwords: redact.New([]string{address}, nil), OnLine: func(line string) { shown += line }}
+			fmt.Fprint(&transcript, strings.Repeat(".", 2*maxLineBytes-cut), address[:cut])
+
+			transcript.OnPrompt = func(line string) { shown += line }
+			fmt.Fprint(&transcript, address[cut:])
+
+			kept := transcript.Finish()
+			if strings.Contains(kept+shown, "z") || strings.Count(kept, ".") != 2*maxLineBytes-cut {
+				t.Errorf("%s, cut at %d: kept %q, showed %q", address, cut, strings.Trim(kept, "."), strings.Trim(shown, "."))
+			}
 		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/basics/processgroup"
+	"github.com/posnet/posnet/internal/basics/redact"
 	"github.com/posnet/posnet/internal/cli/lab/phrase"
 	"github.com/posnet/posnet/internal/cli/usercommand"
 )
@@ -41,12 +42,13 @@ type Process struct {
 }
 
 // Start starts a command in a directory. Failure tells whether that worked. The caller must call Stop.
-func Start(dir string, args []string) *Process {
+func Start(dir string, args []string, passwords redact.Filter) *Process {
 	p := &Process{
 		command: exec.Command(args[0], args[1:]...),
 		marker:  "POSNET_LAB_RUN=" + rand.Text(),
 		exited:  make(chan struct{}),
 		copied:  make(chan struct{}),
+		output:  usercommand.Transcript{Passwords: passwords},
 	}
 	p.output.OnLine = func(line string) {
 		if line = strings.TrimSpace(line); line != "" {
@@ -97,7 +99,7 @@ func (p *Process) start() error {
 // server in the background.
 func (p *Process) Failure() phrase.Text {
 	if p.startErr != nil {
-		return phrase.Of("cannot run the command: %s", p.startErr.Error())
+		return phrase.Of("cannot run the command: %s", p.output.Passwords.String(p.startErr.Error()))
 	}
 
 	select {

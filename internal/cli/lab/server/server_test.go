@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/basics/redact"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/test/await"
 )
@@ -32,7 +33,7 @@ func startScript(t *testing.T, script string) (*Process, string) {
 	suitetest.DependOnSources(t, "internal/cli/lab/server")
 
 	dir := t.TempDir()
-	p := Start(dir, []string{"sh", "-c", script})
+	p := Start(dir, []string{"sh", "-c", script}, redact.Filter{})
 
 	awaitTrue(t, "the script is ready", func() bool {
 		_, err := os.Stat(filepath.Join(dir, "ready"))
@@ -89,7 +90,7 @@ func TestFailure(t *testing.T) {
 		"3) after the line: why": {"sh", "-c", "echo why; echo; exit 3"},
 		"cannot run":             {"./missing"},
 	} {
-		p := Start(t.TempDir(), command)
+		p := Start(t.TempDir(), command, redact.Filter{})
 		awaitTrue(t, want, func() bool { return strings.Contains(p.Failure().String(), want) })
 		p.Stop()
 	}
