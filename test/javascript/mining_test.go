@@ -105,6 +105,13 @@ func TestCommandsHideNothing(t *testing.T) {
 	nodeTest.expectPassed(t, mustRun(t, newRunnerDirectory(t), nil, nodeTest.command("commands.test.js")...), 6)
 }
 
+func TestTimeoutWithTwoNetworks(t *testing.T) {
+	suitetest.FullOnly(t, "the npm package with several networks")
+	t.Parallel()
+
+	nodeTest.expectPassed(t, mustRun(t, newRunnerDirectory(t), nil, nodeTest.command("twonetworks.test.js")...), 3)
+}
+
 func TestLeftoversOfATestStayOffTheChain(t *testing.T) {
 	suitetest.FullOnly(t, "the npm package with several networks")
 	t.Parallel()
