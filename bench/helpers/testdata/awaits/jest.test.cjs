@@ -1,0 +1,3 @@
+const measure = require("./measure.cjs");
+
+globalThis.test("awaits", () => measure());

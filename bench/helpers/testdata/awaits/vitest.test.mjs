@@ -1,0 +1,5 @@
+import { createRequire } from "node:module";
+
+const measure = createRequire(import.meta.url)("./measure.cjs");
+
+globalThis.test("awaits", () => measure());
