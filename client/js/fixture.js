@@ -37,7 +37,10 @@ export class Fixture {
   #attached;
   turns = new Turns();
   flows = new Flows();
-  /** @type {{ name: string, height: number, activity?: string } | undefined} The checkpoint of the last turn. */
+  /**
+   * The checkpoint of the last turn.
+   * @type {{ name: string, height: number, suite: unknown, activity?: string } | undefined}
+   */
   spare;
 
   /** @param {OwnNodes | AttachedNodes} nodes */

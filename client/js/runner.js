@@ -75,6 +75,19 @@ function hasEnded(test) {
 const identify = (test) => ("onTestFinished" in test ? test.task : test);
 
 /**
+ * Returns a value that only the tests of one suite share, without those of its nested suites.
+ * @param {TestContext} test
+ * @returns {unknown}
+ */
+export function suiteOf(test) {
+  if ("onTestFinished" in test) return Reflect.get(test.task, "suite") ?? Reflect.get(test.task, "file") ?? test.task;
+
+  // node:test reveals only the names of the ancestors. Before Node 20.16, each test counts as a suite of its own.
+  const fullName = Reflect.get(test, "fullName");
+  return fullName?.slice(0, fullName.length - Reflect.get(test, "name").length) ?? test;
+}
+
+/**
  * Calls a function once at the end of a test.
  * @param {TestContext} test
  * @param {(hasFailed: boolean) => Promise<void>} finish

@@ -11,7 +11,7 @@ import { defaultProgram } from "./lookup.js";
 import { CallGuard, newResetError } from "./payments.js";
 import { AttachedNodes, OwnNodes } from "./program.js";
 import {
-  addFileHook, atEnd, isCutOff, isFile, isInMocha, isInVitestOrJest, isSuite, isTest, readJestTest,
+  addFileHook, atEnd, isCutOff, isFile, isInMocha, isInVitestOrJest, isSuite, isTest, readJestTest, suiteOf,
 } from "./runner.js";
 import { Wait, reachHeight } from "./waits.js";
 
@@ -248,7 +248,8 @@ class TestNetwork {
     await this.#lastRestore;
     this.#fixture.hasTurns = true;
 
-    const before = (await this.#takeSpare()) ?? (await this.#save([]));
+    const suite = suiteOf(test);
+    const before = (await this.#takeSpare(suite)) ?? (await this.#save([]));
     /** @type {Set<string>} */
     const saved = new Set();
     this.#savedByTests.push(saved);
@@ -259,7 +260,7 @@ class TestNetwork {
       this.#guard.endTest();
       if (hasFailed && isCutOff(test)) flows.abandon(epoch);
 
-      this.#lastRestore = this.#guard.during(this.#restore(before, hasFailed), "all");
+      this.#lastRestore = this.#guard.during(this.#restore(before, suite, hasFailed), "all");
       await this.#lastRestore;
       for (const name of saved) await this.#fixture.discard(name);
     };
@@ -267,29 +268,34 @@ class TestNetwork {
 
   /**
    * Returns the checkpoint of the last turn, unless a record or a command has followed it. With a new one for each
-   * test, the blocks that the chain makes between tests would add up.
+   * test, the blocks that the chain makes between tests would add up. Another suite gets a new one, because its hook
+   * may have waited for those blocks.
+   * @param {unknown} suite
    */
-  async #takeSpare() {
+  async #takeSpare(suite) {
     const { spare } = this.#fixture;
     if (!spare) return undefined;
 
     const activity = await readActivity(this.urls);
     this.#fixture.spare = undefined;
-    if (spare.activity === activity && this.#hasCheckpoint(spare.name)) return spare;
+
+    const isCurrent = spare.suite === suite && spare.activity === activity;
+    if (isCurrent && this.#hasCheckpoint(spare.name)) return spare;
 
     await this.#fixture.discard(spare.name);
   }
 
   /**
    * @param {api.Checkpoint} before
+   * @param {unknown} suite
    * @param {boolean} hasFailed
    */
-  async #restore(before, hasFailed) {
+  async #restore(before, suite, hasFailed) {
     if (hasFailed) await this.#fixture.printLogs();
     await this.#goBack(before.name);
 
     const ofSubtest = this.#fixture.spare;
-    this.#fixture.spare = { ...before, activity: await readActivity(this.urls) };
+    this.#fixture.spare = { ...before, suite, activity: await readActivity(this.urls) };
     if (ofSubtest) await this.#fixture.discard(ofSubtest.name);
   }
 

@@ -105,6 +105,15 @@ func TestCommandsHideNothing(t *testing.T) {
 	nodeTest.expectPassed(t, mustRun(t, newRunnerDirectory(t), nil, nodeTest.command("commands.test.js")...), 6)
 }
 
+func TestBlocksOfAHookStay(t *testing.T) {
+	suitetest.FullOnly(t, "two test runners")
+	t.Parallel()
+
+	for _, r := range []runner{nodeTest, vitest} {
+		r.expectPassed(t, mustRun(t, newRunnerDirectory(t), nil, r.command("hooks.test.js")...), 8)
+	}
+}
+
 func TestTimeoutWithTwoNetworks(t *testing.T) {
 	suitetest.FullOnly(t, "the npm package with several networks")
 	t.Parallel()
