@@ -70,7 +70,7 @@ func isolateFirstNode(ctx context.Context, network *inprocess.Network) error {
 func TestClient(t *testing.T) {
 	t.Parallel()
 
-	for script, validators := range map[string]int{"send": 2, "failover": 4, "follow": 1, "pruning": 2, "arguments": 1} {
+	for script, validators := range map[string]int{"send": 2, "failover": 4, "follow": 1, "pruning": 2, "arguments": 1, "upgrade": 1} {
 		t.Run(script, func(t *testing.T) {
 			t.Parallel()
 			dir := newDirectory(t)

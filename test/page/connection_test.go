@@ -43,6 +43,23 @@ func TestNodeIsUnavailableAtLoad(t *testing.T) {
 	p.assertNoText("Too many connections")
 }
 
+func TestProxyDropsUpgrade(t *testing.T) {
+	suitetest.FullOnly(t, "the delay of the advice")
+	t.Parallel()
+
+	p := newTab(t)
+	_, x := startClassroom(t)
+
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		r.Header.Del("Upgrade")
+		x.serve(w, r)
+	}))
+	t.Cleanup(server.Close)
+
+	p.open(server.URL + "/")
+	p.awaitText("Connecting to the node.*proxy.*Upgrade")
+}
+
 func TestSilentConnectionIsReplaced(t *testing.T) {
 	suitetest.FullOnly(t, "the timeout of a silent connection")
 	t.Parallel()

@@ -76,6 +76,9 @@ export function defaultAddresses() {
   return import.meta.addresses?.() ?? [new URL("./", import.meta.url)];
 }
 
+/** A node responds with status 400 to a handshake without that header. */
+const upgradeAdvice = "a proxy has probably dropped the header Upgrade: let it forward websockets";
+
 /**
  * Connects to a node: by default to that of this module.
  * @param {api.Address | null} [url]
@@ -101,6 +104,7 @@ export function connect(url, options) {
     let detail = "";
     socket.onerror = (/** @type {Event & { message?: string }} */ { message }) => {
       if (message) detail = `: ${message}`; // browsers hide it
+      if (message?.endsWith("response: 400")) detail += `; ${upgradeAdvice}`;
       socket.onclose({ reason: "" });
     };
     socket.onopen = () => {

@@ -8,6 +8,11 @@ effect(() => {
   document.documentElement.classList.toggle("stale", stale.value);
 });
 
+/** The time from which the first connection counts as slow. A browser hides why a handshake has failed. */
+const slowFrom = Date.now() + 5000;
+
+const connectingText = () => (now.value < slowFrom ? t("connecting") : `${t("connecting")} ${t("proxyAdvice")}`);
+
 function revertText() {
   const last = status.value?.lastRevert;
   return last ? t("wasRevertedTo", { name: clean(last.checkpoint), height: number(last.height) }) : t("wasReverted");
@@ -15,7 +20,7 @@ function revertText() {
 
 export function ConnectionNotice() {
   const refusal = problem.value && explain({ message: problem.value, reason: "Refused" });
-  if (!status.value) return html`<div role="status" class="notice">${refusal || t("connecting")}</div>`;
+  if (!status.value) return html`<div role="status" class="notice">${refusal || connectingText()}</div>`;
 
   if (stale.value) {
     return html`
