@@ -101,7 +101,7 @@ class TestNetwork {
 
     // An unknown name is no error at first, because a validator can join later.
     const { validator } = filter;
-    const isUnknown = validator && !isKeyed(validator) && !this.validators.includes(validator);
+    const isUnknown = validator && !isKeyed(String(validator).toLowerCase()) && !this.validators.includes(validator);
     const note = isUnknown ? ` (${validator} is not among the validators ${this.validators.join(", ")})` : "";
 
     return this.#wait(timeout, (wait) => wait.forEvent(filter, from || 1, note));

@@ -118,4 +118,5 @@ func TestStaking(t *testing.T) {
 
 	env := []string{"POSNET_URLS=" + addresses(inprocess.Start(t, design, 0))}
 	mustRun(t, dir, env, "node", "--test-reporter=spec", "staking.test.js")
+	mustRun(t, dir, env, "node", "--test-reporter=spec", "uppercase.test.js")
 }

@@ -186,6 +186,28 @@ func TestSearch(t *testing.T) {
 	p.awaitText("Nothing found")
 }
 
+func TestLinksInUpperCase(t *testing.T) {
+	t.Parallel()
+
+	p := newTab(t)
+	c := explorerChain()
+	p.open("http://" + serveChain(t, c, 1) + "/")
+	p.awaitText("Who wins")
+
+	upper := func(id fmt.Stringer) string { return strings.ToUpper(id.String()) }
+	record := c.Blocks[0].Records[0].ID()
+
+	for _, test := range []struct{ route, shown string }{
+		{"block/" + upper(c.Blocks[6].Header.Hash()), `Block 7\s+Details`},
+		{"validator/" + upper(testchain.Account("alice")), `alice\s+● online`},
+		{"account/" + upper(testchain.Account("cat")), `Balance\s+5 tokens.*History.*\+5`},
+		{"record/" + upper(record), "proof-" + record.String()[:8]},
+	} {
+		p.visit("%s", test.route)
+		p.awaitText(test.shown)
+	}
+}
+
 func TestSearchSaysWhenItCannotKnow(t *testing.T) {
 	t.Parallel()
 

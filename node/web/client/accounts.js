@@ -1,6 +1,6 @@
 // Names of accounts. client.d.ts documents the functions that client.js exports.
 /** @import * as api from "./client.js" */
-import { excerpt } from "./arguments.js";
+import { excerpt, lowerHex } from "./arguments.js";
 import { hash, hex, isAccount, keyOf, u32, unhex } from "./protocol.js";
 import { Point } from "./vendor.js";
 
@@ -23,10 +23,18 @@ export const devKey = (name) => {
 };
 
 /** @type {typeof api.devName} */
-export const devName = (account) => devNames.find((name) => devKey(name).account === account);
+export const devName = (account) => devNames.find((name) => devKey(name).account === lowerHex(account));
 
-/** @param {api.Signer} key */
-export const parseKey = (key) => (typeof key === "string" ? devKey(key) : key);
+/**
+ * @param {api.Signer} key
+ * @returns {api.Key}
+ */
+export function parseKey(key) {
+  if (typeof key === "string") return devKey(key);
+
+  const account = lowerHex(key.account);
+  return account === key.account ? key : { account, secret: key.secret };
+}
 
 /** @param {string} text */
 export const isLabel = (text) => /^label:./s.test(text);
@@ -74,7 +82,7 @@ export function findValidator(validators, name) {
 /** @type {typeof api.isPublicKey} */
 export const isPublicKey = (text) => {
   try {
-    return !Point.fromBytes(unhex(text, 32)).isSmallOrder();
+    return !Point.fromBytes(unhex(lowerHex(text), 32)).isSmallOrder();
   } catch {
     return false;
   }

@@ -10,6 +10,14 @@ export const maxRequestBytes = 4 << 20;
 export const excerpt = (value) => String(value).slice(0, 1000).replace(/[0-9a-f]{64}/gi, "...").slice(0, 80);
 
 /**
+ * Returns a hash, key or UUID in lower case, as nodes write it, and any other value unchanged.
+ * @template T
+ * @param {T} value
+ */
+export const lowerHex = (value) =>
+  /** @type {T} */ (typeof value === "string" && /^[-\da-f]{32,}$/i.test(value) ? value.toLowerCase() : value);
+
+/**
  * An ignored option would pay without its reference, or skip records.
  * @param {object} options
  * @param {string[]} names

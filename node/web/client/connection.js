@@ -1,7 +1,7 @@
 // One connection to one node. client.d.ts documents the functions and methods.
 /** @import * as api from "./client.js" */
 import { expandName, parseKey } from "./accounts.js";
-import { checkSignal, maxRequestBytes, timeoutError } from "./arguments.js";
+import { checkSignal, lowerHex, maxRequestBytes, timeoutError } from "./arguments.js";
 import { ConnectionError, RejectedError, errorReason, isHeldByNonce, maxDelay } from "./failover.js";
 import {
   GENESIS, VerificationError, certifiedStake, draw, headerHash, isKeyed, isQuorum, networkId, placeOf, recordId,
@@ -382,7 +382,7 @@ export class Client {
   async verifyRecord(id) {
     const proof = await this.call("proof", { id });
     check(
-      proof.id === id && proof.count === proof.header.records && verifyPath(proof, proof.header.recordsRoot),
+      proof.id === lowerHex(id) && proof.count === proof.header.records && verifyPath(proof, proof.header.recordsRoot),
       `record ${id} is not in block ${proof.height}`,
     );
 

@@ -1,5 +1,6 @@
 // Verification of the evidence in a block.
 /** @import * as api from "./client.js" */
+import { lowerHex } from "./arguments.js";
 import {
   DOUBLE_SIGN_KINDS, VerificationError, concat, u32, u64, unhex, verifySignature, voteSignBytes,
 } from "./protocol.js";
@@ -8,6 +9,7 @@ import {
 export const verifyDoubleSign = ({ validator, kind, height, round, first, second }, network) => {
   const number = DOUBLE_SIGN_KINDS.indexOf(kind) + 1;
   if (!number) throw new VerificationError("the messages are neither votes nor proposals");
+  network = lowerHex(network);
 
   const signed = [first, second].map(({ validRound, block, signature }, i) => {
     const bytes = kind === "proposal"

@@ -1,4 +1,5 @@
-// The types of protocol.js. Keys, hashes, signatures and data are strings of lowercase hex digits.
+// The types of protocol.js. Keys, hashes, signatures and data are strings of hex digits.
+// Lower case is required in data, headers, certificates and validator sets, and by unhex, isKeyed and isAccount.
 
 /** A node has sent inconsistent data. */
 export class VerificationError extends Error {}

@@ -1,5 +1,6 @@
 // Encodings, signatures, draw and beacon of posnet, as docs/protocol.md specifies them.
 // It works without crypto.subtle, which needs https or localhost.
+import { lowerHex } from "./arguments.js";
 import { Point, getPublicKey, hashes, sha256, sha512, sign, verify } from "./vendor.js";
 
 hashes.sha512 = sha512;
@@ -23,6 +24,9 @@ export function unhex(text, length = text.length / 2) {
   }
   return Uint8Array.from({ length }, (_, i) => parseInt(text.substr(2 * i, 2), 16));
 }
+
+/** Is like unhex, for a hash or key that a caller may have written in upper case. Headers and certificates come from nodes. */
+const unhexAnyCase = (text, length) => unhex(lowerHex(text), length);
 
 /** Joins byte arrays; strings count as UTF-8. */
 export function concat(...parts) {
@@ -62,6 +66,8 @@ export const createKey = () => keyOf(hex(crypto.getRandomValues(new Uint8Array(3
 
 /** Returns the key of a secret. JSON and copies include the secret, but consoles do not print an accessor. */
 export function keyOf(secret) {
+  secret = lowerHex(secret);
+
   const account = hex(getPublicKey(unhex(secret, 32)));
   const key = {
     get secret() {
@@ -80,7 +86,7 @@ export const isKeyed = (account) => /^[0-9a-f]{64}$/.test(account);
 export const isAccount = (text) => isKeyed(text) || /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(text);
 
 const encodeAccount = (account) =>
-  isKeyed(account) ? concat(u8(1), unhex(account)) : concat(u8(2), unhex(account.replaceAll("-", ""), 16));
+  isKeyed(lowerHex(account)) ? concat(u8(1), unhexAnyCase(account)) : concat(u8(2), unhexAnyCase(account.replaceAll("-", ""), 16));
 
 // Records.
 
@@ -106,14 +112,14 @@ const encodeCertificate = (c) => concat(
 const bodies = {
   transfer: (r) => [encodeAccount(r.sender), encodeAccount(r.receiver), u64(r.amount)],
   reading: (r) => [encodeAccount(r.author), u64(r.bpm)],
-  stake: (r) => [unhex(r.validator, 32), unhex(r.vrfKey, 32), encodeBytes(r.name), u64(r.stake)],
-  entry: (r) => [unhex(r.session, 32), unhex(r.validator, 32), u64(r.balance), u64(r.bpm)],
-  leave: (r) => [unhex(r.session, 32)],
+  stake: (r) => [unhexAnyCase(r.validator, 32), unhexAnyCase(r.vrfKey, 32), encodeBytes(r.name), u64(r.stake)],
+  entry: (r) => [unhexAnyCase(r.session, 32), unhexAnyCase(r.validator, 32), u64(r.balance), u64(r.bpm)],
+  leave: (r) => [unhexAnyCase(r.session, 32)],
   transferWithData: (r) => [...bodies.transfer(r), encodeBytes(unhex(r.data))],
   stakeWithTerms: (r) => [...bodies.stake(r), u64(r.commissionPercent ?? 0), u8(r.maintenance ?? false)],
-  delegate: (r) => [encodeAccount(r.sender), unhex(r.validator, 32), u64(r.amount ?? 0)],
+  delegate: (r) => [encodeAccount(r.sender), unhexAnyCase(r.validator, 32), u64(r.amount ?? 0)],
   undelegate: (r) => [...bodies.delegate(r), u8(r.all ?? false)],
-  unjail: (r) => [unhex(r.validator, 32)],
+  unjail: (r) => [unhexAnyCase(r.validator, 32)],
   evidence: (r) => [encodeDoubleSign(r.doubleSign)],
   signers: (r) => [u64(r.height), encodeBytes(r.certificate ? encodeCertificate(r.certificate) : "")],
   signersWithExcused: (r) => [...bodies.signers(r), u32(r.excused.length), ...r.excused.map((key) => unhex(key, 32))],
@@ -142,18 +148,18 @@ export const encodeRecord = (record) =>
 
 export const recordId = (record) => hex(hash(encodeRecord(record)));
 
-export const recordSignBytes = (record, network) => concat("posnet/record/v1", unhex(network, 32), encodeUnsigned(record));
+export const recordSignBytes = (record, network) => concat("posnet/record/v1", unhexAnyCase(network, 32), encodeUnsigned(record));
 
 /** Returns the record with time and signature. A record of milliseconds survives JSON numbers. */
 export function signRecord(record, key, network) {
   const timed = { t: Date.now() / 1000, ...record };
-  return { ...timed, signature: hex(sign(recordSignBytes(timed, network), unhex(key.secret, 32))) };
+  return { ...timed, signature: hex(sign(recordSignBytes(timed, network), unhexAnyCase(key.secret, 32))) };
 }
 
 // Signatures are verified by the rules of ZIP-215.
 export function verifySignature(signature, message, key) {
   try {
-    return verify(unhex(signature, 64), message, unhex(key, 32), { zip215: true });
+    return verify(unhexAnyCase(signature, 64), message, unhexAnyCase(key, 32), { zip215: true });
   } catch {
     return false;
   }
@@ -175,14 +181,14 @@ export const validatorSetHash = (set) =>
 export const networkId = (genesisText) => hex(hash("posnet/network/v1", genesisText));
 
 export const voteSignBytes = (network, c, kind = 2) =>
-  concat("posnet/vote/v1", unhex(network, 32), u8(kind), u64(c.height), u32(c.round), unhex(c.block, 32));
+  concat("posnet/vote/v1", unhexAnyCase(network, 32), u8(kind), u64(c.height), u32(c.round), unhex(c.block, 32));
 
 /**
  * Returns the stake that signed a header, and the stake of the whole set. It throws if header,
  * certificate and set do not belong together. More than two thirds make the block final.
  */
 export function certifiedStake(network, set, header, certificate) {
-  if (header.network !== network) throw new Error("the block is of another network");
+  if (header.network !== lowerHex(network)) throw new Error("the block is of another network");
   if (header.validators !== validatorSetHash(set)) throw new Error("the block names other validators");
   if (certificate.height !== header.height || certificate.block !== headerHash(header)) throw new Error("the certificate is of another block");
   const message = voteSignBytes(network, certificate);
@@ -196,7 +202,7 @@ export const isQuorum = ({ signed, total }) => 3n * BigInt(signed) > 2n * BigInt
 
 /** Returns the root to which the path of a proof leads from the record's id (RFC 9162, 2.1.3.2), or null. */
 export function pathRoot({ id, index, count, path }) {
-  let [f, s, sum] = [index, count - 1, hash(u8(0), unhex(id, 32))];
+  let [f, s, sum] = [index, count - 1, hash(u8(0), unhexAnyCase(id, 32))];
   const half = () => ([f, s] = [Math.floor(f / 2), Math.floor(s / 2)]);
   for (const step of path) {
     if (f % 2 === 1 || f === s) {
@@ -212,7 +218,7 @@ export function pathRoot({ id, index, count, path }) {
 
 /** Returns whether the path of a proof leads to a root. */
 export function verifyPath(path, root) {
-  return root !== null && pathRoot(path) === root;
+  return root !== null && pathRoot(path) === lowerHex(root);
 }
 
 // The draw.
@@ -232,7 +238,7 @@ function uniform(seed, height, round, total) {
  * the number drawn, the total it was drawn from, and the participants who were left.
  */
 export function draw(seed, height, participants, rounds = 0) {
-  const bytes = unhex(seed, 32);
+  const bytes = unhexAnyCase(seed, 32);
   let left = [...participants].sort(byKey);
   const order = [];
   for (let round = 0; round <= rounds && left.length; round++) {
@@ -252,10 +258,12 @@ export const placeOf = (round, participants) => round % participants.length;
 // The beacon.
 
 export function genesisSeed(nonce, vrfKeys) {
-  return hex(hash("posnet/genesis-seed/v1", unhex(nonce, 32), u32(vrfKeys.length), ...[...vrfKeys].sort().map((k) => unhex(k, 32))));
+  const keys = [...vrfKeys].map(lowerHex).sort().map((k) => unhex(k, 32));
+  return hex(hash("posnet/genesis-seed/v1", unhexAnyCase(nonce, 32), u32(vrfKeys.length), ...keys));
 }
 
-export const nextSeed = (seed, height, output) => hex(hash("posnet/seed/v1", unhex(seed, 32), u64(height), unhex(output, 64)));
+export const nextSeed = (seed, height, output) =>
+  hex(hash("posnet/seed/v1", unhexAnyCase(seed, 32), u64(height), unhexAnyCase(output, 64)));
 
 // ECVRF-EDWARDS25519-SHA512-ELL2 (RFC 9381, suite 4).
 
@@ -311,10 +319,10 @@ const times = (point, scalar) => (scalar === 0n ? Point.ZERO : point.multiply(sc
 
 /** Returns the output of the proof that a VRF key made for a seed and height. It throws if the proof is wrong. */
 export function verifyProof(vrfKey, seed, height, proof) {
-  const [bytes, key] = [unhex(proof, 80), unhex(vrfKey, 32)];
+  const [bytes, key] = [unhexAnyCase(proof, 80), unhexAnyCase(vrfKey, 32)];
   const [gamma, y] = [Point.fromBytes(bytes.subarray(0, 32)), Point.fromBytes(key)];
   const [c, s] = [littleEndian(bytes.subarray(32, 48)), littleEndian(bytes.subarray(48))];
-  const input = hashToCurve(concat(key, "posnet/vrf/v1", unhex(seed, 32), u64(height)));
+  const input = hashToCurve(concat(key, "posnet/vrf/v1", unhexAnyCase(seed, 32), u64(height)));
   const u = times(Point.BASE, s % N).subtract(times(y, c));
   const v = times(input, s % N).subtract(times(gamma, c));
   const points = [y, input, gamma, u, v].map((point) => point.toBytes());

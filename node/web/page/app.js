@@ -1,5 +1,6 @@
 // The page: navigation, and one view at a time by the URL's fragment.
 import { effect, render, signal } from "./vendor.js";
+import { lowerHex } from "./arguments.js";
 import { blocks, historyId, start, status } from "./live.js";
 import { language, languages, t } from "./text.js";
 import { html } from "./ui.js";
@@ -42,7 +43,7 @@ const tabOf = {
 
 function readPath() {
   try {
-    const parts = location.hash.replace(/^#\/?/, "").split("/").map(decodeURIComponent);
+    const parts = location.hash.replace(/^#\/?/, "").split("/").map(decodeURIComponent).map(lowerHex);
     const [view, id] = parts;
     const needsHeight = ["block", "draw", "change"].includes(view) || (view === "rounds" && id);
     if (needsHeight && !/^\d+$/.test(id)) return ["search", id]; // a hash, for example

@@ -38,6 +38,7 @@ test("evidence is valid only as it was signed", () => {
 
   for (const valid of evidence) {
     client.verifyDoubleSign(valid, network);
+    client.verifyDoubleSign(valid, network.toUpperCase());
     assert.throws(() => client.verifyDoubleSign(valid, labels.tea), client.VerificationError);
 
     const forgeries = [
