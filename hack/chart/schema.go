@@ -45,11 +45,26 @@ func completeSchema(crd string) (string, error) {
 		return "", err
 	}
 	for _, version := range definition["spec"].(object)["versions"].([]any) {
-		completeField("", version.(object)["schema"].(object)["openAPIV3Schema"].(object))
+		root := version.(object)["schema"].(object)["openAPIV3Schema"].(object)
+		if definition["spec"].(object)["names"].(object)["kind"] == "PosTest" {
+			addResults(root["properties"].(object)["status"].(object))
+		}
+		completeField("", root)
 	}
 
 	text, err := yaml.Marshal(definition)
 	return "---\n" + string(text), err
+}
+
+// addResults lets the API server accept a report of "posnet test --seeds".
+//
+// PosTestStatus has no such field. It would take the JSON from the field Results of a user's type that embeds the status.
+func addResults(status object) {
+	status["properties"].(object)["results"] = object{
+		"description": "results lists the numbers of each seed and step in a report of `posnet test --seeds`. The operator ignores it.",
+		"type":        "array",
+		"items":       object{"type": "object", "x-kubernetes-preserve-unknown-fields": true},
+	}
 }
 
 // completeField completes the schema of a field, and of all fields within it.

@@ -1228,6 +1228,13 @@ spec:
                   this status refers to.
                 format: int64
                 type: integer
+              results:
+                description: results lists the numbers of each seed and step in a
+                  report of `posnet test --seeds`. The operator ignores it.
+                items:
+                  type: object
+                  x-kubernetes-preserve-unknown-fields: true
+                type: array
               skippedSteps:
                 description: skippedSteps names the steps that have not begun. Once
                   the test has finished, they never will.
