@@ -43,7 +43,8 @@ type Ledger struct {
 	Accounts []AccountBalance `json:"accounts,omitempty"`
 
 	// snapshot is the name of a PosSnapshot in the same namespace. The network starts with a copy of its accounts,
-	// so only a reset needs the snapshot again. You can also add other accounts.
+	// so only a reset needs the snapshot again. You can also add other accounts. A dev account in the snapshot keeps
+	// its saved balance, whatever devAccounts.balance is.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=50

@@ -613,7 +613,8 @@ spec:
                     description: snapshot is the name of a PosSnapshot in the same
                       namespace. The network starts with a copy of its accounts, so
                       only a reset needs the snapshot again. You can also add other
-                      accounts.
+                      accounts. A dev account in the snapshot keeps its saved balance,
+                      whatever devAccounts.balance is.
                     maxLength: 50
                     minLength: 1
                     type: string
