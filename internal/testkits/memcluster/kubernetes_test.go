@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -27,7 +28,7 @@ func TestMain(m *testing.M) { os.Exit(kubetest.Main(m)) }
 func TestServerAgreesWithKubernetes(t *testing.T) {
 	for name, script := range map[string]func(*session){
 		"apply": applyScript, "patch": patchScript, "deletion": deletionScript, "pod": podScript, "immutable data": secretScript,
-		"orphans": orphanScript,
+		"orphans": orphanScript, "job": jobScript, "dry run": dryRunScript, "pages": pageScript,
 	} {
 		t.Run(name, func(t *testing.T) {
 			cluster := kubetest.Shared()
@@ -184,6 +185,81 @@ func orphanScript(s *session) {
 	s.kind = &corev1.ConfigMap{}
 	s.create(s.kind)
 	s.delete(client.PropagationPolicy(metav1.DeletePropagationOrphan))
+}
+
+func jobScript(s *session) {
+	job := &batchv1.Job{}
+	job.Labels = map[string]string{"own": "1"} // or Kubernetes adds those of the pod
+	job.Spec.Template.Spec = corev1.PodSpec{
+		RestartPolicy: corev1.RestartPolicyNever, Containers: []corev1.Container{{Name: "node", Image: "first"}},
+	}
+
+	s.kind = &batchv1.Job{}
+	s.create(job)
+	s.delete(client.PropagationPolicy(metav1.DeletePropagationBackground))
+	s.create(job)
+	s.delete()
+	s.results = append(s.results, fmt.Sprint("finalizers ", s.last.GetFinalizers()))
+}
+
+func dryRunScript(s *session) {
+	wet, dry := s.client, client.NewDryRunClient(s.client)
+	s.kind = &appsv1.StatefulSet{}
+
+	s.client = dry
+	s.apply("", "first", "")
+	s.client = wet
+	s.apply(`"labels":{"own":"1"}`, "first", "")
+
+	s.client = dry
+	s.apply("", "second", "")
+	s.merge(`{"spec":{"replicas":0}}`)
+	s.merge(`{"metadata":{"uid":"of another object"}}`)
+	s.replaceStatus(s.last.GetResourceVersion(), `{"observedGeneration":1,"replicas":0}`)
+	s.delete()
+
+	changed := s.last.DeepCopyObject().(client.Object)
+	changed.SetLabels(nil)
+	s.record("update", dry.Update(s.t.Context(), changed))
+	s.results = append(s.results, fmt.Sprint(changed.GetLabels(), changed.GetResourceVersion() == s.last.GetResourceVersion()))
+
+	s.client = wet
+	s.apply("", "first", "") // removes the label, as if no dry run had omitted it
+
+	s.kind = &corev1.ConfigMap{}
+	for _, c := range []client.Client{dry, wet, dry} {
+		s.client = c
+		s.last = nil
+		s.create(s.kind)
+	}
+}
+
+func pageScript(s *session) {
+	own := client.MatchingLabels{"own": "1"}
+	for _, name := range []string{"d", "a", "c", "b"} {
+		o := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: s.namespace, Name: name, Labels: own}}
+		if err := s.client.Create(s.t.Context(), o); err != nil {
+			s.t.Fatal(err)
+		}
+	}
+
+	for _, limit := range []client.Limit{0, 1, 3, 5} {
+		var pages [][]string
+		for token := ""; len(pages) == 0 || token != ""; {
+			var page corev1.ConfigMapList
+			if err := s.client.List(s.t.Context(), &page, client.InNamespace(s.namespace), own, limit, client.Continue(token)); err != nil {
+				s.t.Fatal(err)
+			}
+
+			var names []string
+			for _, o := range page.Items {
+				names = append(names, o.Name)
+			}
+			pages = append(pages, names)
+			token = page.Continue
+		}
+		s.results = append(s.results, fmt.Sprint("limit ", limit, pages))
+	}
 }
 
 func podScript(s *session) {

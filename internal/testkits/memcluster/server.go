@@ -2,9 +2,10 @@
 // kind, conflicts, requests that are refused, responses that are lost, and processes that end after any write.
 //
 // It keeps typed objects and no managed fields, which makes it much faster than the fake client of controller-runtime.
-// It has versions, generations, preconditions, finalizers, the graceful deletion of pods, immutable data and the status
-// as a subresource. A test compares these with a real API server. It lacks defaults, validation and a garbage collector,
-// and it keeps the status of a new object.
+// It has versions, generations, preconditions, finalizers, the graceful deletion of pods, immutable data, dry runs, pages
+// and the status as a subresource. A test compares these with a real API server. It lacks defaults, validation and a
+// garbage collector, so an object that orphans its dependents keeps that finalizer. It keeps the status of a new object.
+// A request with an option that it does not implement panics.
 //
 // Nothing here is safe for concurrent use, and nothing happens in the background.
 package memcluster
@@ -13,11 +14,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"reflect"
 	"slices"
 	"strconv"
 	"time"
 
+	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -138,6 +141,26 @@ func (s *Server) admit(e Event) error {
 	return s.Admit(e)
 }
 
+// dryRun lets a copy of the server handle a request. That copy has the same admission, but no watchers.
+func (s *Server) dryRun(r Request, handle func(*Server) (client.Object, error)) (client.Object, error) {
+	scratch := *s
+	scratch.objects = store{r.Kind: maps.Clone(s.objects[r.Kind])}
+	scratch.applied = maps.Clone(s.applied)
+	scratch.watchers = nil
+
+	result, err := handle(&scratch)
+	if err != nil {
+		return nil, err
+	}
+
+	result = shallowCopy(result)
+	result.SetResourceVersion("")
+	if old := s.objects[r.Kind][r.Key]; old != nil {
+		result.SetResourceVersion(old.GetResourceVersion())
+	}
+	return result, nil
+}
+
 // create and update take over their argument, and return the stored object.
 func (s *Server) create(o client.Object) (client.Object, error) {
 	kind := KindOf(o)
@@ -217,12 +240,22 @@ func (s *Server) delete(old client.Object, options *client.DeleteOptions) error 
 	deleted := shallowCopy(old)
 	deleted.SetDeletionGracePeriodSeconds(&grace)
 	deleted.SetDeletionTimestamp(new(metav1.NewTime(s.now().Add(time.Duration(grace) * time.Second))))
-	if ptr.Equal(options.PropagationPolicy, new(metav1.DeletePropagationOrphan)) {
+	if orphansDependents(old, options) {
 		deleted.SetFinalizers(slices.Concat(old.GetFinalizers(), []string{metav1.FinalizerOrphanDependents}))
 	}
 	s.commitOrRemove(old, deleted)
 
 	return nil
+}
+
+// orphansDependents reports whether a deletion leaves what an object owns. For a Job, that is the default.
+func orphansDependents(o client.Object, options *client.DeleteOptions) bool {
+	if options.PropagationPolicy != nil {
+		return *options.PropagationPolicy == metav1.DeletePropagationOrphan
+	}
+
+	_, isJob := o.(*batchv1.Job)
+	return isJob
 }
 
 // gracePeriod returns the seconds for which an object waits for a kubelet.

@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/selection"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/apiutil"
@@ -50,14 +51,24 @@ func (s store) sorted(kind string, matches func(client.Object) bool) (found []cl
 		}
 	}
 
-	slices.SortFunc(found, func(a, b client.Object) int {
-		return cmp.Or(strings.Compare(a.GetNamespace(), b.GetNamespace()), strings.Compare(a.GetName(), b.GetName()))
-	})
+	slices.SortFunc(found, func(a, b client.Object) int { return compareKey(a, b.GetNamespace(), b.GetName()) })
 	return found
+}
+
+func compareKey(o client.Object, namespace, name string) int {
+	return cmp.Or(strings.Compare(o.GetNamespace(), namespace), strings.Compare(o.GetName(), name))
 }
 
 // selected returns the objects of a store that match the options of a list.
 func (s *Server) selected(from store, kind string, options *client.ListOptions) []client.Object {
+	if options.FieldSelector != nil {
+		for _, r := range options.FieldSelector.Requirements() {
+			if s.indexes[index{kind, r.Field}] == nil || r.Operator == selection.NotEquals {
+				reject("the field selector " + options.FieldSelector.String() + " for " + kind)
+			}
+		}
+	}
+
 	hasFields := func(o client.Object) bool {
 		for _, r := range options.FieldSelector.Requirements() {
 			if !slices.Contains(s.indexes[index{kind, r.Field}](o), r.Value) {
@@ -75,12 +86,32 @@ func (s *Server) selected(from store, kind string, options *client.ListOptions) 
 	})
 }
 
+func isPaged(options *client.ListOptions) bool { return options.Limit > 0 || options.Continue != "" }
+
+// cutPage returns the requested page of sorted objects, and the token for the next one, which is empty after the last page.
+// A token is the key of a page's last object. Unlike in Kubernetes, later pages show the changes since the first one.
+func cutPage(objects []client.Object, options *client.ListOptions) (page []client.Object, token string) {
+	if options.Continue != "" {
+		namespace, name, _ := strings.Cut(options.Continue, "/")
+		objects = slices.DeleteFunc(objects, func(o client.Object) bool { return compareKey(o, namespace, name) <= 0 })
+	}
+	if options.Limit <= 0 || int64(len(objects)) <= options.Limit {
+		return objects, ""
+	}
+
+	page = objects[:options.Limit]
+	return page, client.ObjectKeyFromObject(page[len(page)-1]).String()
+}
+
 // list fills a typed or unstructured list.
 func (s *Server) list(from store, list client.ObjectList, options *client.ListOptions) error {
 	_, isUnstructured := list.(runtime.Unstructured)
 
+	page, token := cutPage(s.selected(from, itemKindOf(list), options), options)
+	list.SetContinue(token)
+
 	var items []runtime.Object
-	for _, o := range s.selected(from, itemKindOf(list), options) {
+	for _, o := range page {
 		switch {
 		case isUnstructured:
 			item, err := s.toUnstructured(o)
