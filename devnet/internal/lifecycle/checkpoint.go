@@ -15,7 +15,7 @@ type CheckpointMoment struct {
 	Faults         FaultState
 	PendingRecords int
 	NotVoting      []string // sorted
-	HasRestarted   bool     // the nodes were too busy to be copied while they ran
+	HasRestarted   bool     // the nodes were too busy to be copied while they ran, and could not be suspended
 }
 
 // Observe takes in the statuses of the nodes that respond, by name.

@@ -1,0 +1,4 @@
+package suspend
+
+// During returns ErrUnavailable, because Windows has no SIGSTOP.
+func During([]Process, func() error) error { return ErrUnavailable }
