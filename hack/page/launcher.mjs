@@ -1,13 +1,13 @@
 #!/usr/bin/env node
 // The command of the package posnet-universal. It runs the program for this host.
 import { spawn } from "node:child_process";
-import { existsSync } from "node:fs";
+import { closeSync, existsSync } from "node:fs";
 import { constants } from "node:os";
-import { isatty } from "node:tty";
 import { fileURLToPath } from "node:url";
 
 const platform = `${process.platform}-${process.arch}`;
-const fileName = process.platform === "win32" ? "posnet.exe" : "posnet";
+const isWindows = process.platform === "win32";
+const fileName = isWindows ? "posnet.exe" : "posnet";
 const program = fileURLToPath(new URL(`${platform}/${fileName}`, import.meta.url));
 
 /** @param {string} message */
@@ -23,9 +23,14 @@ child.on("error", (/** @type {NodeJS.ErrnoException} */ { code }) => {
   const hint = code === "EACCES" ? "make that file executable with chmod +x" : "install posnet-universal again";
   fail(`cannot run ${program}: ${code}: ${hint}`);
 });
-child.on("exit", (code, signal) => process.exit(signal ? 128 + constants.signals[signal] : code));
+child.on("exit", (code, signal) => {
+  // At its exit, Node.js 20 resets the terminal, and aborts if that has hung up.
+  for (const descriptor of [0, 1, 2]) closeSync(descriptor);
+  process.exit(signal ? 128 + constants.signals[signal] : code);
+});
 
-// A terminal sends Ctrl-C to the program, too, and a second signal would end its shutdown early.
-const hasTerminal = [0, 1, 2].some((descriptor) => isatty(descriptor));
-process.on("SIGINT", () => hasTerminal || child.kill("SIGINT"));
-process.on("SIGTERM", () => child.kill("SIGTERM"));
+// A terminal sends its signals to the program, too, which ignores the duplicate. On Windows, they come only from
+// the console, and kill() would end the program without a shutdown. There, the handlers only keep this process waiting.
+for (const signal of /** @type {const} */ (["SIGINT", "SIGTERM", "SIGHUP"])) {
+  process.on(signal, () => isWindows || child.kill(signal));
+}

@@ -30,6 +30,10 @@ import (
 
 func init() { cobra.EnableCommandSorting = false } // the help lists commands in the order of their use
 
+// duplicateSignalWindow is how long further signals are ignored after the first. One Ctrl-C arrives twice if a launcher passes
+// it on, too. A later signal terminates the process.
+const duplicateSignalWindow = time.Second
+
 // Run runs the command that the arguments of the process name, and returns the exit code.
 func Run(version string) int {
 	signals := []os.Signal{syscall.SIGINT, syscall.SIGTERM}
@@ -37,8 +41,7 @@ func Run(version string) int {
 		signals = append(signals, syscall.SIGHUP)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), signals...)
-	defer stop()
-	context.AfterFunc(ctx, stop) // a second signal terminates the process
+	context.AfterFunc(ctx, func() { time.AfterFunc(duplicateSignalWindow, stop) }) // no deferred stop: a duplicate can precede the exit
 
 	root, args := selectProgram(version)
 
