@@ -28,6 +28,17 @@ func LargestFirst(validators []resources.Validator, nodes []topology.Node) []res
 	})
 }
 
+// IsStopped reports whether no StatefulSet is meant to have a pod. The spec can differ, until the operator applies it.
+func (c Cluster) IsStopped() bool {
+	for _, set := range c.StatefulSets {
+		if ptr.Deref(set.Spec.Replicas, 1) > 0 {
+			return false
+		}
+	}
+
+	return true
+}
+
 // ReplicasWithoutObjects is for a validator whose other objects cannot be written. Its pod may stop, but no new one may
 // start. ok is false if the StatefulSet must stay as it is. live can be nil.
 func ReplicasWithoutObjects(desired, live *appsv1.StatefulSet) (replicas int32, ok bool) {
