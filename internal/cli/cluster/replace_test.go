@@ -217,6 +217,49 @@ func TestReplace(t *testing.T) {
 	})
 }
 
+func TestReplaceStopsIfItsNodeIsRemoved(t *testing.T) {
+	const removed = "dave has been removed"
+
+	leavesSpec := func(m *memoryCluster) { m.network.Spec.Validators = m.network.Spec.Validators[:3] }
+	leavesStatus := func(m *memoryCluster) { m.network.Status.ValidatorStatuses = m.network.Status.ValidatorStatuses[:3] }
+	removesDave := func(keepsPod bool) func(*memoryCluster) {
+		return func(m *memoryCluster) {
+			m.network.Spec.Disruption.AllowDestructiveTests = true
+			m.events[2] = func() {
+				leavesSpec(m)
+				leavesStatus(m)
+				if !keepsPod {
+					delete(m.pods, "dave")
+				}
+			}
+		}
+	}
+
+	checkCommands(t, map[string]commandCase{
+		"it has no pod": {
+			args: "replace net dave", prepare: removesDave(false),
+			code: usage.ExitFailed, seconds: 2, text: removed, writes: deletions("1s", "dave"),
+		},
+		"its new pod has not ended yet": {
+			args: "replace net dave", prepare: removesDave(true),
+			code: usage.ExitFailed, seconds: 2, text: removed, writes: deletions("1s", "dave"),
+		},
+		"a wipe": {
+			args: "fault wipe dave --yes", prepare: removesDave(false),
+			code: usage.ExitFailed, seconds: 2, text: removed, writes: append([]string{"0s patch"}, deletions("1s", "dave")...),
+		},
+		"only the status lacks it": {
+			args:    "replace net dave --timeout 4500ms",
+			prepare: func(m *memoryCluster) { m.events[2] = func() { leavesStatus(m) } },
+			code:    usage.ExitUnknown, seconds: 4, text: "waiting until dave votes", writes: deletions("1s", "dave"),
+		},
+		"it still runs, until it has left the chain": {
+			args: "replace net dave", prepare: leavesSpec,
+			seconds: 2, text: "runs with a new volume", writes: deletions("1s", "dave"),
+		},
+	})
+}
+
 func TestWipe(t *testing.T) {
 	const args = "fault wipe dave --yes"
 	wipe := append([]string{"0s patch"}, deletions("1s", "dave")...) // the patch stores the other faults

@@ -2,6 +2,7 @@ package replace
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/internal/control/freshness"
 	"github.com/posnet/posnet/internal/protocol/archive"
@@ -82,6 +84,18 @@ func (s *Step) decideOldPod(name string, pod *corev1.Pod, host Host, now time.Ti
 			"do not delete its pod by force, but shut the host down first. %s", pod.Spec.NodeName, name, request.RiskHint)
 	}
 	return Decision{Action: ForceDeletion, Awaited: awaited}, nil
+}
+
+// CheckRemoval returns an error if a node has been removed, so that it gets no new pod. One that only the spec lacks still
+// runs until it has left the chain, which may need its vote.
+func (s *Step) CheckRemoval(n *v1alpha1.PosNetwork) error {
+	for _, name := range s.Plan.Next() {
+		_, isInStatus := converge.NewReplacement(n, name)
+		if !isInStatus && !slices.Contains(topology.ValidatorNames(&n.Spec), name) {
+			return fmt.Errorf("the volume claim is deleted, but %s has been removed from network %s, and gets no new one", name, n.Name)
+		}
+	}
+	return nil
 }
 
 // DecideStatus judges a status that was read after all pods became ready. It proceeds when the nodes vote.
