@@ -95,7 +95,7 @@ func (r *Reconciler) recordResetEvent(ctx context.Context, before v1alpha1.PosNe
 	case request == nil, ptr.Equal(before.Reset, request):
 	case request.State == v1alpha1.ResetRunning:
 		r.recordEvent(ctx, now, "", corev1.EventTypeNormal, eventReset,
-			"the chain %s ends at height %d, and the new one has the id %s", request.NetworkID, before.Height, now.Status.NetworkID)
+			"the chain %s ends at a height of at least %d, and the new one has the id %s", request.NetworkID, before.Height, now.Status.NetworkID)
 	case request.State == v1alpha1.ResetIgnored, request.State == v1alpha1.ResetComplete && request.NetworkID == now.Status.NetworkID:
 		r.recordEvent(ctx, now, "", corev1.EventTypeWarning, eventResetIgnored, "%s", request.Message)
 	}
