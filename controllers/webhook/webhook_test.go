@@ -450,3 +450,52 @@ func TestNewStorageClassWarns(t *testing.T) {
 		}
 	}
 }
+
+func TestAfterSnapshotWarnsOfPruning(t *testing.T) {
+	t.Parallel()
+	r := startTestServer(t)
+	r.awaitReady()
+	c, warnings := r.newWarnedClient()
+
+	type pairs = map[string]string
+	for name, tt := range map[string]struct {
+		labels, annotations pairs
+		manager, want       string
+	}{
+		"helm":         {annotations: pairs{"meta.helm.sh/release-name": "demo"}, want: "helm.sh/resource-policy: keep"},
+		"flux":         {labels: pairs{"kustomize.toolkit.fluxcd.io/name": "demo"}, want: "kustomize.toolkit.fluxcd.io/prune: disabled"},
+		"argo":         {annotations: pairs{"argocd.argoproj.io/tracking-id": "demo"}, want: "argocd.argoproj.io/sync-options: Prune=false"},
+		"argo-manager": {manager: "argocd-controller", want: "argocd.argoproj.io/sync-options: Prune=false"},
+		"kubectl":      {labels: pairs{"app.kubernetes.io/instance": "demo"}, manager: "kubectl"},
+	} {
+		n := r.newNetwork(name, "  validators: [{name: c, stake: 1}]\n")
+		n.Labels = tt.labels
+		n.Annotations = tt.annotations
+		if err := c.Create(t.Context(), n); err != nil {
+			t.Fatal(err)
+		}
+
+		check := func(edit, want string) {
+			warnings.Reset()
+			err := c.Update(t.Context(), n, client.FieldOwner(tt.manager))
+			if got := warnings.String(); err != nil || !strings.Contains(got, want) || (want == "" && got != "") {
+				t.Errorf("%s: %s has the warnings %q and the error %v", name, edit, got, err)
+			}
+		}
+
+		n.Spec.Reset = &v1alpha1.Reset{NetworkID: strings.Repeat("a", 64)}
+		check("a plain request", "")
+
+		n.Spec.Reset.AfterSnapshot = "first"
+		check("a snapshot", tt.want)
+
+		n.Spec.Validators[0].Stake++
+		check("a later edit", "")
+
+		n.Spec.Reset.AfterSnapshot = "second"
+		check("another snapshot", tt.want)
+
+		n.Spec.Reset.NetworkID = strings.Repeat("b", 64)
+		check("another request", tt.want)
+	}
+}
