@@ -11,6 +11,7 @@ import (
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/control/reset"
 )
 
 // checkContinuity finds out whether the chain has lost its blocks, and updates the record in the authority's Secret.
@@ -20,11 +21,17 @@ func (r *Reconciler) checkContinuity(ctx context.Context, s *observedState, out 
 	if s.keys.Genesis != nil && !s.keys.Authority.Public().IsZero() {
 		in.Authority = find[*corev1.Secret](s.cluster, resources.AuthorityName(s.network.Name))
 		in.Genesis = s.keys.Genesis
+		in.Keys = s.keys.PublicKeys
 	}
 
 	check := in.Check()
 	if check.NeedsWrite && !out.recordError(r.writeChainRecord(ctx, s.cluster, in.Authority, check.Record)) {
 		out.lacksEmptyRecord = !check.Record.HasStarted()
+	}
+
+	// A mere issue stalls no network with a change in progress, and here the validators that have left seem to leave forever.
+	if !check.CanBeginAgain() && !reset.IsUnderWay(s.network) {
+		out.recordError(check.Issue(s.network))
 	}
 	return check
 }
@@ -53,6 +60,5 @@ func (s *observedState) lossIssues() []conditions.Issue {
 		return nil
 	}
 
-	condition, _ := s.continuity.Condition(s.network, s.now)
-	return []conditions.Issue{{Reason: condition.Reason, Message: condition.Message}}
+	return []conditions.Issue{s.continuity.Issue(s.network)}
 }

@@ -1,16 +1,19 @@
 package lifecycle
 
 import (
+	"maps"
 	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
@@ -24,8 +27,9 @@ const copyDelay = time.Minute
 // first block is younger than the evidence that it had started.
 type Continuity struct {
 	Cluster
-	Authority *corev1.Secret   // nil if it is missing, or is not that of this chain
-	Genesis   *genesis.Genesis // of Authority
+	Authority *corev1.Secret           // nil if it is missing, or is not that of this chain
+	Genesis   *genesis.Genesis         // of Authority
+	Keys      map[string]topology.Keys // of the nodes that should run, including those that are leaving
 	Poll      *nodemonitor.Snapshot
 	Now       time.Time
 }
@@ -48,10 +52,15 @@ const (
 type ContinuityCheck struct {
 	State  ChainState
 	LostAt time.Time // with ChainLost
+	// Awaited are the validators that have left, and without which a lost chain cannot begin again.
+	Awaited []string
 
 	Record     ChainRecord
 	NeedsWrite bool // Record must be stored in the Secret
 }
+
+// CanBeginAgain is false if the chain is lost and would never get a block. Only a reset or a restore repairs that.
+func (c ContinuityCheck) CanBeginAgain() bool { return len(c.Awaited) == 0 }
 
 // Check returns the state of the chain. The status and the Secret both remember a loss, so either of them may be lost.
 func (c Continuity) Check() ContinuityCheck {
@@ -74,9 +83,13 @@ func (c Continuity) Check() ContinuityCheck {
 
 	check.State = c.nextState(check.State, record)
 	check.LostAt = record.LostAt
+	if record.IsLost() && !c.hasNewBlock(record.LostAt) {
+		check.Awaited = c.absentFounders()
+	}
 
 	// The state follows an acknowledgement only once that is stored. Otherwise an outdated Secret would repeat the loss.
-	if record.IsLost() && c.Network.Annotations[conditions.AnnotationAcknowledgedLoss] == LossID(record.LostAt) {
+	isAcknowledged := c.Network.Annotations[conditions.AnnotationAcknowledgedLoss] == LossID(record.LostAt)
+	if record.IsLost() && isAcknowledged && check.CanBeginAgain() {
 		record = ChainRecord{Acknowledged: record.LostAt}
 	}
 	if !record.HasStarted() && !record.IsLost() {
@@ -168,16 +181,64 @@ func (c Continuity) takeoverTime() time.Time {
 
 // hasLostBlocks needs nodes with more than a third of the stake, of which one is honest, that have a younger first block.
 // A chain without a block counts only if all nodes respond, because a single one can give the others their blocks back.
+//
+// An empty node becomes ready only after it has heard from each validator of the genesis, and one of these may have left.
+// So readiness is required only if the poll lacks a node.
 func (c Continuity) hasLostBlocks(startedBy time.Time) bool {
 	hasBegunAgain := func(n nodemonitor.Node) bool {
 		return n.Status != nil && n.OldestBlock != nil && n.OldestBlock.Height == 1 && oldestTime(n).After(startedBy)
 	}
+
+	isPollComplete := c.isPollComplete()
 	mayHaveChain := func(n nodemonitor.Node) bool {
-		isEmpty := n.Status != nil && !n.Unknown && n.Status.Ready && n.Status.Height == 0
+		reportsNoBlock := n.Status != nil && !n.Unknown && n.Status.Height == 0
+		isEmpty := reportsNoBlock && (n.Status.Ready || isPollComplete)
 		return !isEmpty && !hasBegunAgain(n)
 	}
 
 	return c.isConfirmed(hasBegunAgain) || (len(c.Poll.Nodes) > 0 && !slices.ContainsFunc(c.Poll.Nodes, mayHaveChain))
+}
+
+// isPollComplete reports whether the poll has tried each node that should run. A node of the spec without keys does not
+// run, but its claim may have the chain.
+func (c Continuity) isPollComplete() bool {
+	names := slices.Collect(maps.Keys(c.Keys))
+	for _, name := range topology.ValidatorNames(&c.Network.Spec) {
+		if c.Claims[name] != nil {
+			names = append(names, name)
+		}
+	}
+
+	polled := sets.New[string]()
+	for _, n := range c.Poll.Nodes {
+		polled.Insert(n.Name)
+	}
+	return polled.HasAll(names...)
+}
+
+// hasNewBlock reports whether a lost chain has begun again. The status keeps the lost head until then, and shows the new
+// one also while no node responds.
+func (c Continuity) hasNewBlock(lostAt time.Time) bool {
+	head := c.Network.Status.HeadTime
+	hasBlock := func(n nodemonitor.Node) bool { return n.Status != nil && n.Status.Height > 0 }
+
+	return slices.ContainsFunc(c.Poll.Nodes, hasBlock) || (head != nil && head.After(lostAt))
+}
+
+// absentFounders returns the validators of the genesis whose keys no node has. Empty nodes wait for each of them, however
+// small its stake is, because it may have the chain.
+func (c Continuity) absentFounders() (names []string) {
+	running := sets.New[types.PublicKey]()
+	for _, keys := range c.Keys {
+		running.Insert(keys.Sign)
+	}
+
+	for _, v := range c.Genesis.Validators {
+		if !running.Has(v.Key) {
+			names = append(names, v.Name)
+		}
+	}
+	return names
 }
 
 // hasEarlierBlocks reports whether the nodes have a block from before the takeover. If the first one is pruned, a block

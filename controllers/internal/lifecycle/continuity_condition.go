@@ -2,6 +2,7 @@ package lifecycle
 
 import (
 	"fmt"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -33,17 +34,37 @@ func (c ContinuityCheck) Condition(n *v1alpha1.PosNetwork, now time.Time) (condi
 	case ChainLost:
 		condition.Status = metav1.ConditionTrue
 		condition.LastTransitionTime = metav1.NewTime(c.LostAt)
-		condition.Message = lossMessage(n, c.LostAt)
+		condition.Message = c.lossMessage(n)
 	default:
 		return metav1.Condition{}, false
 	}
 	return condition, true
 }
 
-func lossMessage(n *v1alpha1.PosNetwork, lostAt time.Time) string {
-	return fmt.Sprintf("the chain has lost its blocks, and begins again at block 1 under the same id: "+
-		"its nodes have started with empty volumes. "+
-		"Delete the network and its data, and restore a backup that contains the volumes. Or start a new chain: %s. "+
-		"Or keep this one: kubectl annotate --overwrite -n %s posnet %s %s=%s",
-		reset.Command(n.Namespace, n.Name), n.Namespace, n.Name, conditions.AnnotationAcknowledgedLoss, LossID(lostAt))
+// Issue returns a loss for the other conditions, which refer to ChainLost instead of repeating its remedies.
+func (c ContinuityCheck) Issue(n *v1alpha1.PosNetwork) conditions.Issue {
+	return conditions.Issue{
+		Reason: conditions.ReasonChainLost,
+		Message: fmt.Sprintf("the chain has lost its blocks: for the remedies, see the condition ChainLost in kubectl describe -n %s posnet %s",
+			n.Namespace, n.Name),
+	}
+}
+
+func (c ContinuityCheck) lossMessage(n *v1alpha1.PosNetwork) string {
+	remedies := "Delete the network and its data, and restore a backup that contains the volumes. " +
+		"Or start a new chain: " + reset.Command(n.Namespace, n.Name)
+	if !c.CanBeginAgain() {
+		return fmt.Sprintf("the chain has lost its blocks: its nodes have started with empty volumes. "+
+			"It cannot begin again, because they wait for validators of the genesis that have left: %s. %s",
+			strings.Join(c.Awaited, ", "), remedies)
+	}
+
+	const annotation = conditions.AnnotationAcknowledgedLoss
+	message := "the chain has lost its blocks, and begins again at block 1 under the same id: its nodes have started with empty volumes. "
+	if value, exists := n.Annotations[annotation]; exists && value != LossID(c.LostAt) {
+		message += fmt.Sprintf("The annotation %s has the value %.40q, which is not the time of this loss. ", annotation, value)
+	}
+
+	return message + fmt.Sprintf("%s. Or keep this one: kubectl annotate --overwrite -n %s posnet %s %s=%s",
+		remedies, n.Namespace, n.Name, annotation, LossID(c.LostAt))
 }

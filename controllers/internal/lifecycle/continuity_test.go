@@ -11,6 +11,7 @@ import (
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -47,6 +48,11 @@ func newRestore(nodes ...nodemonitor.Node) *Continuity {
 	secret.Annotations = map[string]string{AnnotationCreatedFor: "earlier", resources.AnnotationStarted: "true"}
 
 	c := &Continuity{Cluster: f.Cluster, Authority: secret, Genesis: f.genesis, Poll: &nodemonitor.Snapshot{Nodes: nodes}, Now: at(checkedAt)}
+	c.Keys = map[string]topology.Keys{"a": {}, "b": {}, "c": {}}
+	for i := range nodes {
+		nodes[i].Name = c.Network.Spec.Validators[i].Name
+	}
+
 	c.store(ChainRecord{StartedBy: at(recordedAt)})
 	return c
 }
@@ -83,7 +89,8 @@ func TestContinuityFollowsTheBlocks(t *testing.T) {
 		"the others lack that block yet":      {nodes{young, empty, empty}, ChainLost},
 		"all nodes are empty":                 {nodes{empty, empty, empty}, ChainLost},
 		"only empty nodes respond":            {nodes{empty, empty, offline}, ChainUnverified},
-		"an empty node is not ready":          {nodes{empty, empty, starting}, ChainUnverified},
+		"an empty node is not ready":          {nodes{empty, empty, starting}, ChainLost},
+		"and the poll lacks a node":           {nodes{empty, starting}, ChainUnverified},
 		"an empty node has timed out since":   {nodes{empty, empty, timedOut}, ChainUnverified},
 		"a full node has the chain":           {nodes{empty, empty, fullNode}, ChainUnverified},
 		"the first block is not read yet":     {nodes{unread, unread, unread}, ChainUnverified},
@@ -94,6 +101,17 @@ func TestContinuityFollowsTheBlocks(t *testing.T) {
 		if got := newRestore(tt.nodes...).Check(); got.State != tt.want || got.NeedsWrite != (tt.want == ChainLost) {
 			t.Errorf("%s: got %+v, want %s", name, got, tt.want)
 		}
+	}
+}
+
+func TestLossNeedsANodeThatIsLeaving(t *testing.T) {
+	starting := withoutBlocks()
+	starting.Status.Ready = false
+
+	c := newRestore(starting, starting, starting)
+	c.Keys["leaving"] = topology.Keys{}
+	if got := c.Check(); got.State != ChainUnverified {
+		t.Errorf("before the first poll of that node, got %+v", got)
 	}
 }
 
