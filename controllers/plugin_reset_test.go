@@ -39,7 +39,7 @@ func newQuickstartEnv(t *testing.T) (pluginEnv, shell) {
 	return r, s
 }
 
-// resetPage has the code blocks of docs/reset.md.
+// resetPage has the code blocks of docs/reset.md, except for the PosSnapshot that test/gitops deploys.
 type resetPage struct{ reset, snapshot, printID, manifest, nightly string }
 
 func readResetPage(t *testing.T) resetPage {
@@ -47,10 +47,10 @@ func readResetPage(t *testing.T) resetPage {
 
 	text, err := os.ReadFile("../docs/reset.md")
 	blocks := regexp.MustCompile("(?s)```(?:sh|yaml)\n(.*?)```").FindAllStringSubmatch(string(text), -1)
-	if len(blocks) != 5 {
-		t.Fatalf("docs/reset.md has %d blocks, but the tests run 5: %v", len(blocks), err)
+	if len(blocks) != 6 {
+		t.Fatalf("docs/reset.md has %d blocks, but the tests run 6: %v", len(blocks), err)
 	}
-	return resetPage{blocks[0][1], blocks[1][1], blocks[2][1], blocks[3][1], blocks[4][1]}
+	return resetPage{blocks[0][1], blocks[1][1], blocks[2][1], blocks[3][1], blocks[5][1]}
 }
 
 func TestResetAsInTheManual(t *testing.T) {
