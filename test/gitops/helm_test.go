@@ -24,8 +24,11 @@ func newHelm(e *testEnv) helm {
 	return helm{e, e.program(strings.TrimSpace(path.Stdout))}
 }
 
-func (h helm) deploy(spec fields) error {
-	text, err := yaml.Marshal(fields{"spec": spec})
+func (h helm) deploy(spec fields) error { return h.upgrade(fields{"spec": spec}) }
+
+// upgrade takes the values of the chart: the network's spec, and further objects.
+func (h helm) upgrade(chartValues fields) error {
+	text, err := yaml.Marshal(chartValues)
 	check(h.env.T, err)
 	values := filepath.Join(h.env.TempDir(), "values.yaml")
 	check(h.env.T, os.WriteFile(values, text, 0o600))
