@@ -10,6 +10,10 @@ import (
 
 func TestForkError(t *testing.T) {
 	ours, theirs := types.Hash{1}, types.Hash{2}
+	validators := []message.Validator{
+		{Name: "alice", EffectiveStake: 20}, {Name: "bob", EffectiveStake: 20},
+		{Name: "carol", EffectiveStake: 20}, {Name: "dave", EffectiveStake: 40},
+	}
 
 	// alice has the longest chain.
 	for name, tt := range map[string]struct {
@@ -20,6 +24,7 @@ func TestForkError(t *testing.T) {
 		"all agree":                    {same: "bob carol"},
 		"only alice responds":          {},
 		"one differs":                  {same: "bob", other: "carol", isFork: true, wiped: "carol"},
+		"the quorum needs that one":    {same: "bob carol", other: "dave", isFork: true},
 		"one against one":              {other: "bob", isFork: true},
 		"two against two":              {same: "bob", other: "carol dave", isFork: true},
 		"the longest chain is alone":   {other: "bob carol", isFork: true, wiped: "alice"},
@@ -38,7 +43,7 @@ func TestForkError(t *testing.T) {
 		}
 
 		var wiped string
-		err := c.forkError(func(args ...string) string {
+		err := c.forkError(validators, func(args ...string) string {
 			if args[0] == "fault" {
 				wiped = args[2]
 			}

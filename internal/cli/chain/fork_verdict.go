@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -35,7 +36,7 @@ func (c *comparison) add(node message.Status, expected types.Hash) {
 }
 
 // forkError returns nil if no fork was found. command writes a command line for the network.
-func (c *comparison) forkError(command func(args ...string) string) error {
+func (c *comparison) forkError(validators []message.Validator, command func(args ...string) string) error {
 	var outsiders, heads, findings []string
 	for _, node := range c.differing {
 		outsiders = append(outsiders, node.Name)
@@ -62,7 +63,7 @@ func (c *comparison) forkError(command func(args ...string) string) error {
 	}
 
 	remedy := fmt.Sprintf(`to start a new chain, run "%s"`, command("reset"))
-	if name, isAlone := c.loneNode(outsiders); isAlone {
+	if name, isAlone := c.loneNode(outsiders); isAlone && hasQuorumWithout(validators, name) {
 		remedy = fmt.Sprintf("to give %s the chain of the others, run \"%s\"\n%s", name, command("fault", "wipe", name), remedy)
 	}
 	return fmt.Errorf("the chain has forked: %s\n%s", strings.Join(findings, "; "), remedy)
@@ -77,4 +78,16 @@ func (c *comparison) loneNode(outsiders []string) (name string, isAlone bool) {
 		return c.longest, true
 	}
 	return "", false
+}
+
+// hasQuorumWithout reports whether the other validators can restore a node after a wipe.
+func hasQuorumWithout(validators []message.Validator, name string) bool {
+	var others, total uint64
+	for _, v := range validators {
+		total += v.EffectiveStake
+		if v.Name != name {
+			others += v.EffectiveStake
+		}
+	}
+	return quorum.IsReached(others, total)
 }
