@@ -82,9 +82,9 @@ const identify = (test) => ("onTestFinished" in test ? test.task : test);
 export function suiteOf(test) {
   if ("onTestFinished" in test) return Reflect.get(test.task, "suite") ?? Reflect.get(test.task, "file") ?? test.task;
 
-  // node:test reveals only the names of the ancestors. Before Node 20.16, each test counts as a suite of its own.
+  // node:test reveals only the names of the ancestors. Before Node 20.16, all tests count as one suite.
   const fullName = Reflect.get(test, "fullName");
-  return fullName?.slice(0, fullName.length - Reflect.get(test, "name").length) ?? test;
+  return fullName?.slice(0, fullName.length - Reflect.get(test, "name").length);
 }
 
 /**
