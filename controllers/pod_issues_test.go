@@ -49,7 +49,9 @@ func newPod(change func(*corev1.Pod)) *corev1.Pod {
 	p.Spec.NodeName = "worker2"
 	p.Status.Phase = corev1.PodRunning
 	p.Status.Conditions = []corev1.PodCondition{{Type: corev1.ContainersReady, Status: corev1.ConditionTrue}, {Type: corev1.PodReady, Status: corev1.ConditionTrue}}
-	p.Status.ContainerStatuses = []corev1.ContainerStatus{{Ready: true, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: timeAt(-3600)}}}}
+	p.Status.ContainerStatuses = []corev1.ContainerStatus{{
+		Name: "node", Ready: true, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{StartedAt: timeAt(-3600)}},
+	}}
 	if change != nil {
 		change(p)
 	}
@@ -59,7 +61,7 @@ func newPod(change func(*corev1.Pod)) *corev1.Pod {
 func withCrash(restarts int32, last int32, state corev1.ContainerState) func(*corev1.Pod) {
 	return func(p *corev1.Pod) {
 		p.Status.ContainerStatuses = []corev1.ContainerStatus{{
-			RestartCount: restarts, State: state,
+			Name: "node", RestartCount: restarts, State: state,
 			LastTerminationState: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{ExitCode: last, Reason: "Error", Message: "no space left"}},
 		}}
 	}

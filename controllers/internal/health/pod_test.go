@@ -34,7 +34,7 @@ func TestStatusIssue(t *testing.T) {
 	unbound := corev1.PodCondition{Status: corev1.ConditionFalse, Message: unboundClaims}
 	waiting := func(reason string) *corev1.Pod {
 		state := corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason}}
-		return &corev1.Pod{Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{}, {State: state}}}}
+		return &corev1.Pod{Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{}, {Name: "node", State: state}}}}
 	}
 	crashed := func(message string) *corev1.Pod {
 		p := waiting("CrashLoopBackOff")
@@ -81,7 +81,7 @@ func TestCrashLoopIssue(t *testing.T) {
 		"a clean exit":        {func(c *container) { c.LastTerminationState.Terminated.ExitCode = 0 }, "none"},
 		"an unknown exit":     {func(c *container) { c.LastTerminationState.Terminated = nil }, "none"},
 	} {
-		c := container{RestartCount: 2}
+		c := container{Name: "node", RestartCount: 2}
 		c.State.Running = &corev1.ContainerStateRunning{StartedAt: ago(time.Minute - 1)}
 		c.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{ExitCode: 1}
 
@@ -115,7 +115,7 @@ func TestImageWithoutVersion2(t *testing.T) {
 			"but this program implements version 1: use another version of posnet, or fork the network",
 		"8bc7d42": `genesis: unknown field "protocolVersion"`,
 	} {
-		c := corev1.ContainerStatus{Image: release}
+		c := corev1.ContainerStatus{Name: "node", Image: release}
 		c.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{ExitCode: 1, Message: exit}
 
 		issue := newCrashLoopIssue(&corev1.Pod{}, c)
@@ -130,7 +130,7 @@ func TestImageWithoutVersion3(t *testing.T) {
 		"implements %s: use another version of posnet, or fork the network"
 
 	for versions, helpsVersion2 := range map[string]bool{"versions up to 2": true, "version 1": false} {
-		var c corev1.ContainerStatus
+		c := corev1.ContainerStatus{Name: "node"}
 		c.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{Message: fmt.Sprintf(exit, versions)}
 
 		issue := newCrashLoopIssue(&corev1.Pod{}, c)
@@ -143,7 +143,7 @@ func TestImageWithoutVersion3(t *testing.T) {
 
 func TestKeysOfEarlierChain(t *testing.T) {
 	const exit = "Error: keys: they are not those that the config file names for validator alice: use its key file"
-	var c corev1.ContainerStatus
+	c := corev1.ContainerStatus{Name: "node"}
 	c.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{Message: exit}
 
 	issue := newCrashLoopIssue(&corev1.Pod{Spec: corev1.PodSpec{NodeName: "worker2"}}, c)
@@ -155,7 +155,7 @@ func TestKeysOfEarlierChain(t *testing.T) {
 func TestImageWithoutPprof(t *testing.T) {
 	for field, isTooOld := range map[string]bool{"pprof": true, "other": false} {
 		exit := fmt.Sprintf("Error: config: unknown field %q (in /etc/posnet/config.json)", field)
-		c := corev1.ContainerStatus{Image: "posnet:0.1.0"}
+		c := corev1.ContainerStatus{Name: "node", Image: "posnet:0.1.0"}
 		c.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{ExitCode: 1, Message: exit}
 
 		issue := newCrashLoopIssue(&corev1.Pod{}, c)

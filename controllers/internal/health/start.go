@@ -1,7 +1,6 @@
 package health
 
 import (
-	"slices"
 	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -9,6 +8,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/internal/manifests/containers"
 )
 
 // StartFacts are what is known of the start of one node. Each object is nil if it does not exist.
@@ -74,13 +74,13 @@ func (f StartFacts) duration(now time.Time) time.Duration {
 	}
 }
 
-// hasCrashed reports whether the process of a pod has ever ended by itself. The past of a pod that is about to end says
-// nothing about the next one.
+// hasCrashed reports whether the node of a pod has ever ended by itself. The past of a pod that is about to end says
+// nothing about the next one. A sidecar counts only once its failure is an issue of the pod.
 func (f StartFacts) hasCrashed() bool {
 	if f.Pod == nil || f.Pod.DeletionTimestamp != nil || f.IsEnding {
 		return false
 	}
 
-	hasEnded := func(c corev1.ContainerStatus) bool { return c.RestartCount > 0 || c.State.Terminated != nil }
-	return slices.ContainsFunc(f.Pod.Status.ContainerStatuses, hasEnded)
+	node := containers.Status(f.Pod, containers.Node)
+	return node.RestartCount > 0 || node.State.Terminated != nil
 }

@@ -55,7 +55,7 @@ func TestStart(t *testing.T) {
 			Pod:         scheduling(time.Hour, corev1.PodCondition{Status: corev1.ConditionTrue, LastTransitionTime: ago(age)}),
 			Claim:       &corev1.PersistentVolumeClaim{Status: corev1.PersistentVolumeClaimStatus{Phase: corev1.ClaimBound}},
 		}
-		f.Pod.Status.ContainerStatuses = []corev1.ContainerStatus{{}}
+		f.Pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "node"}}
 		tt.change(&f)
 
 		if got := f.Start(now); got != tt.want {

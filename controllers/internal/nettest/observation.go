@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/internal/control/livefault"
+	"github.com/posnet/posnet/internal/manifests/containers"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -25,12 +26,6 @@ const (
 	// evidenceDelay is how long a test waits after an earlier one has ordered equivocation. Evidence that is
 	// still on its way would fail it.
 	evidenceDelay = 5 * time.Second
-)
-
-// Names of the containers that run posnet. A service mesh can add others.
-const (
-	nodeContainer = "node"
-	loadContainer = "load"
 )
 
 // observe returns the state of the network for its test. The time is zero if there is none yet.
@@ -123,7 +118,7 @@ func (h *History) observeEquivocation(polled *nodemonitor.Snapshot) {
 
 // observeProcess counts the exits of a pod's node. The kubelet counts one only when it restarts the container.
 func observeProcess(pod *corev1.Pod) testrun.Process {
-	c := containerStatus(pod, nodeContainer)
+	c := containers.Status(pod, containers.Node)
 	p := testrun.Process{Instance: string(pod.UID), Crashes: int(c.RestartCount)}
 
 	exit := c.LastTerminationState.Terminated
@@ -143,14 +138,4 @@ func observeProcess(pod *corev1.Pod) testrun.Process {
 func isDisrupted(pod *corev1.Pod) bool {
 	isEndedByKubelet := pod.Status.Phase == corev1.PodFailed && pod.Status.Reason != ""
 	return !pod.DeletionTimestamp.IsZero() || isEndedByKubelet || conditions.IsPodTrue(pod, corev1.DisruptionTarget)
-}
-
-// containerStatus returns the zero value if the container has no status yet.
-func containerStatus(pod *corev1.Pod, name string) corev1.ContainerStatus {
-	for _, c := range pod.Status.ContainerStatuses {
-		if c.Name == name {
-			return c
-		}
-	}
-	return corev1.ContainerStatus{}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/nodemonitor"
+	"github.com/posnet/posnet/internal/manifests/containers"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -40,7 +41,7 @@ func TestCrashCount(t *testing.T) {
 		pod := &corev1.Pod{}
 		pod.Status.ContainerStatuses = []corev1.ContainerStatus{
 			{Name: "istio-proxy", State: exited, RestartCount: 7},
-			{Name: nodeContainer, State: tt.now, LastTerminationState: tt.last, RestartCount: tt.restarts},
+			{Name: containers.Node, State: tt.now, LastTerminationState: tt.last, RestartCount: tt.restarts},
 		}
 		if tt.isDeleted {
 			pod.DeletionTimestamp = new(metav1.Unix(1, 0))

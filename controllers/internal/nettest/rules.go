@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/internal/control/reset"
+	"github.com/posnet/posnet/internal/manifests/containers"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -114,7 +115,7 @@ func (t *Test) findLoadFailure() string {
 		return ""
 	}
 
-	if exit := containerStatus(t.loadPod, loadContainer).State.Terminated; exit != nil {
+	if exit := containers.Status(t.loadPod, containers.Load).State.Terminated; exit != nil {
 		return "the load generator exited: " + statustext.DescribeExit(exit)
 	}
 	return ""

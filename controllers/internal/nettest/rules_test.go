@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/manifests/containers"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -195,7 +196,7 @@ func TestFindLoadFailure(t *testing.T) {
 		"not needed": {func(n *Network) { n.Test.orders.Load, n.Test.loadPod = false, nil }, ""},
 		"exited": {func(n *Network) {
 			exited := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}}
-			n.Test.loadPod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: loadContainer, State: exited}}
+			n.Test.loadPod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: containers.Load, State: exited}}
 		}, "exited"},
 	} {
 		n := newNetwork()
