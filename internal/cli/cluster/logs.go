@@ -19,6 +19,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/manifests/containers"
 )
 
 const (
@@ -53,6 +54,11 @@ func newLogs(c *cluster) *cobra.Command {
 	flags.DurationVar(&since, "since", 0, "print only lines that are newer than this, such as 5m")
 	flags.IntVar(&tail, "tail", -1, "number of lines of each validator; -1 for all")
 	return cmd
+}
+
+// logsArgs returns the arguments of kubectl for the log of a node. Its default is the first container, which can be a sidecar.
+func logsArgs(pod string, flags ...string) []string {
+	return append([]string{"logs", pod, "--container=" + containers.Node, "--timestamps"}, flags...)
 }
 
 type logLine struct {
@@ -117,7 +123,7 @@ func (c *cluster) readLogs(ctx context.Context, pods map[string]*corev1.Pod, arg
 	group.SetLimit(maxLogRequests)
 	for validator, pod := range pods {
 		group.Go(func() error {
-			text, err := c.output(ctx, append([]string{"logs", pod.Name, "--timestamps"}, args...)...)
+			text, err := c.output(ctx, logsArgs(pod.Name, args...)...)
 			mu.Lock()
 			defer mu.Unlock()
 			if err != nil {
@@ -143,7 +149,7 @@ func (c *cluster) followLog(ctx context.Context, validator, pod string, args []s
 		if !last.IsZero() {
 			args = []string{"--since-time=" + last.Format(time.RFC3339Nano)}
 		}
-		cmd := c.command(ctx, append([]string{"logs", pod, "--timestamps", "--follow"}, args...)...)
+		cmd := c.command(ctx, append(logsArgs(pod, args...), "--follow")...)
 		cmd.WaitDelay = time.Second
 		stdout, err := cmd.StdoutPipe()
 		if err != nil {

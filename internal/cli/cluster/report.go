@@ -127,7 +127,7 @@ func reportEntries(network string, pods map[string]*corev1.Pod) []reportEntry {
 		{"objects.txt", []string{"describe", reportedKinds, selector}}, // with their events
 	}
 	for _, validator := range slices.Sorted(maps.Keys(pods)) {
-		args := []string{"logs", pods[validator].Name, "--timestamps", "--tail=" + reportLogLines}
+		args := logsArgs(pods[validator].Name, "--tail="+reportLogLines)
 		entries = append(entries, reportEntry{"logs/" + validator + ".txt", args},
 			reportEntry{"logs/" + validator + "-previous.txt", append(slices.Clone(args), "--previous", "--ignore-errors")})
 	}
