@@ -13,6 +13,7 @@
 //	scheduler.go      the placement of pods, with local or movable volumes
 //	kubernetes.go     StatefulSets and evictions, which a test compares with the real controllers
 //	jobs.go           the Jobs that try an image before a reset
+//	sidecar.go        a service mesh, which puts a container in front of each node
 //	mirror.go         how these follow the objects in the API server; publisher.go is the other direction
 //
 //	operator.go       the processes of the operator, which can end after any write
@@ -26,6 +27,7 @@
 //	cloud.go          an upgrade that deletes and adds hosts
 //	replacement.go    kubectl posnet replace
 //	reset_scenario.go a user who resets the network, and the invariant about that
+//	withdrawal.go     requests for a reset that reach their deadline
 //	repair.go         a user who follows the messages of the status
 //	scenario.go       single changes, in which each request of the operator fails in turn
 //

@@ -128,6 +128,9 @@ func (p *publisher) publishPod(i int) {
 
 	object.Spec.NodeName = model.host.String()
 	object.Status = model.status()
+	if w.hasMesh() && model.host != nil {
+		addSidecarStatus(&object.Status, model)
+	}
 	if grace := object.Spec.TerminationGracePeriodSeconds; model.endAt != 0 && object.DeletionTimestamp == nil {
 		object.DeletionGracePeriodSeconds = grace
 		object.DeletionTimestamp = new(metav1.NewTime(w.now.time().Add(time.Duration(*grace) * time.Second)))
@@ -145,6 +148,9 @@ func (p *publisher) newPod(i int) corev1.Pod {
 	object.Annotations = template.Annotations
 	object.Labels = maps.Clone(template.Labels)
 	object.Labels[appsv1.ControllerRevisionHashLabelKey] = model.revision.hash
+	if p.world.hasMesh() {
+		injectSidecar(&object.Spec)
+	}
 
 	return object
 }

@@ -117,6 +117,11 @@ var OtherScenarios = []*Scenario{
 		effect: map[string]int{"new chain": 1, "lost volume": 1},
 	},
 	{
+		Name: "withdrawal of a reset", stakes: []int64{1000}, hasFault: true,
+		change: (*world).withdrawRequests,
+		effect: map[string]int{"new chain": 1, "lost volume": 1},
+	},
+	{
 		// The record waits for a slow block, and the next process knows nothing of it.
 		Name: "revert of an addition after a restart", stakes: []int64{1000, 100},
 		change: func(w *world) {

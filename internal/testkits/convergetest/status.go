@@ -54,7 +54,7 @@ func (a *statusAudit) checkReconcile(before v1alpha1.PosNetworkStatus, by *attem
 	}
 }
 
-// checkChange checks the phase, the height and the Events of a new status.
+// checkChange checks the phase, the images, the height and the Events of a new status.
 func (a *statusAudit) checkChange(before v1alpha1.PosNetworkStatus, by *attempt) {
 	w, d := a.world, by.decision
 	if w.status.Phase == v1alpha1.PhaseHibernated && d.pods.cluster.hasPods() {
@@ -70,6 +70,11 @@ func (a *statusAudit) checkChange(before v1alpha1.PosNetworkStatus, by *attempt)
 	for _, e := range by.events {
 		if !e.isAboutValidator {
 			a.checkEvent(e.Event, known, d)
+		}
+	}
+	for _, v := range w.status.ValidatorStatuses {
+		if v.Image == sidecarImage {
+			w.violate(4, "the status of %s has the image of its sidecar", v.Name)
 		}
 	}
 	a.checkHeight(before.Height)
