@@ -88,3 +88,12 @@ func FuzzFilter(f *testing.F) {
 		New([]string{value}, nil).String(value)
 	})
 }
+
+// The beginning of a token in base64 can look like the name of a host.
+func TestTokenWithASlashIsHidden(t *testing.T) {
+	const address = "https://ab3/CdEf9xyz@host"
+
+	if got := New([]string{address}, nil).String(address); strings.Contains(got, "CdEf") {
+		t.Errorf("got %s", got)
+	}
+}
