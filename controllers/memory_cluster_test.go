@@ -65,6 +65,8 @@ type memoryCluster struct {
 	chain      []message.Validator
 	editStatus func(node string, s *message.Status) // optional, for each poll
 
+	jobs jobController
+
 	rejected         string   // the name of an object that the API server does not create or apply
 	mayForce         string   // the name of a pod, until it is deleted by force
 	created, deleted []string // the names of objects, during the last reconcile
@@ -80,6 +82,7 @@ func newEmptyCluster(t *testing.T) *memoryCluster {
 	for kind := range objectKinds() {
 		c.check(cacheindex.Source(c.server, kind).Start(t.Context(), nil))
 	}
+	c.jobs.start(c)
 
 	c.client = c.newClient(c.server.Connect())
 	c.server.Watch(func(e memcluster.Event) {
@@ -180,15 +183,20 @@ func (c *memoryCluster) Track(_ apitypes.NamespacedName, n nodemonitor.Network) 
 func (c *memoryCluster) Snapshot(apitypes.NamespacedName) *nodemonitor.Snapshot { return c.lastPoll }
 func (c *memoryCluster) Forget(apitypes.NamespacedName)                         { c.lastPoll = nil }
 
+// reconcile also lets the Job controller answer, and repeats the reconcile if it has.
 func (c *memoryCluster) reconcile() ctrl.Result {
 	c.t.Helper()
 
 	c.created, c.deleted = nil, nil
-	result, err := c.reconciler.Reconcile(c.t.Context(), ctrl.Request{NamespacedName: alpha})
-	if !apierrors.IsConflict(err) { // with a write of the same reconcile, which the next one resolves
-		c.check(err)
+	for {
+		result, err := c.reconciler.Reconcile(c.t.Context(), ctrl.Request{NamespacedName: alpha})
+		if !apierrors.IsConflict(err) { // with a write of the same reconcile, which the next one resolves
+			c.check(err)
+		}
+		if hasAnswered := c.jobs.sync(); !hasAnswered {
+			return result
+		}
 	}
-	return result
 }
 
 func (c *memoryCluster) advance(d time.Duration) { c.clock.SetTime(c.clock.Now().Add(d)) }

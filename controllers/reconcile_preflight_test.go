@@ -14,7 +14,6 @@ import (
 	storagev1 "k8s.io/api/storage/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -178,7 +177,11 @@ func TestResetRetriesAFailedCheck(t *testing.T) {
 		id := c.requestReset()
 		c.failLists(apierrors.NewServiceUnavailable("overloaded"), kind)
 
-		if _, err := c.reconciler.Reconcile(t.Context(), ctrl.Request{NamespacedName: alpha}); err == nil || c.network().Status.NetworkID != id {
+		_, err := c.reconciler.Reconcile(t.Context(), ctrl.Request{NamespacedName: alpha}) // the trial comes first
+		c.check(err)
+		c.jobs.sync()
+
+		if _, err = c.reconciler.Reconcile(t.Context(), ctrl.Request{NamespacedName: alpha}); err == nil || c.network().Status.NetworkID != id {
 			t.Errorf("%T: the reset has proceeded: %v", kind, err)
 		}
 	}
@@ -193,9 +196,7 @@ func (c *memoryCluster) runTrial(state corev1.ContainerState) *corev1.Pod {
 		c.t.Fatalf("there are %d Jobs", len(jobs))
 	}
 
-	pod := &corev1.Pod{ObjectMeta: jobs[0].Spec.Template.ObjectMeta, Spec: jobs[0].Spec.Template.Spec}
-	pod.Namespace, pod.Name = alpha.Namespace, "trial"
-	pod.OwnerReferences = []metav1.OwnerReference{{Kind: "Job", Name: jobs[0].Name, Controller: new(true)}}
+	pod := newPodOfJob(jobs[0], "trial")
 	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "node", State: state}}
 	c.server.Put(pod)
 

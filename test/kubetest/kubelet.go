@@ -192,6 +192,8 @@ func (k *FakeKubelet) syncPod(ctx context.Context, p *corev1.Pod) error {
 		return k.remove(ctx, p)
 	case p.Spec.NodeName == "" && p.Spec.SchedulerName != corev1.DefaultSchedulerName:
 		return nil // another scheduler is responsible
+	case len(p.Spec.SchedulingGates) > 0:
+		return nil
 	case p.Spec.NodeName == "":
 		message, err := k.bindClaims(ctx, p, faults)
 		if err == nil && message == "" {

@@ -18,6 +18,8 @@ import (
 type Chain struct {
 	Objects []resources.Object // Secrets, ConfigMaps, claims and StatefulSets
 	Pods    []*corev1.Pod
+
+	admitted map[*corev1.Pod]usage // see WithAdmission
 }
 
 // NextChain returns the objects that a reset creates, and the pods of their StatefulSets. prepared is the temporary Secret,
@@ -31,7 +33,7 @@ func NextChain(objects *resources.Objects, prepared *corev1.Secret) Chain {
 		case *appsv1.StatefulSet:
 			next.Objects = append(next.Objects, o)
 			if *o.Spec.Replicas > 0 {
-				next.Pods = append(next.Pods, &corev1.Pod{Spec: o.Spec.Template.Spec})
+				next.Pods = append(next.Pods, &corev1.Pod{ObjectMeta: o.Spec.Template.ObjectMeta, Spec: o.Spec.Template.Spec})
 			}
 		}
 	}

@@ -136,17 +136,26 @@ func statusWith(container string) string {
 	return "containerStatuses: [{name: node, " + container + "}]"
 }
 
+func withSidecar(sidecar, node string) string {
+	return "containerStatuses: [{name: proxy, " + sidecar + "}, {name: node, " + node + "}]"
+}
+
 func TestTrialJobs(t *testing.T) {
 	next := newChain(t, "2Gi", "")
 	next.Objects = append(next.Objects, next.Objects...)
 	n := &v1alpha1.PosNetwork{}
 	n.Name = "alpha"
 
-	for container, want := range map[string]int{running: 0, "lastState: {terminated: {exitCode: 1}}": 0, pulling: 1, pullFailed: 1, lacksBinary: 1} {
+	for container, isKnown := range map[string]bool{
+		running: true, "lastState: {terminated: {exitCode: 1}}": true, pulling: false, pullFailed: false, lacksBinary: false,
+	} {
 		old := newChain(t, "2Gi", "")
 		old.Pods[0].Status = *parse[corev1.PodStatus](t, statusWith(container))
-		if jobs := preflight.TrialJobs(n, old, next); len(jobs) != want {
-			t.Errorf("%s: got %d Jobs", container, len(jobs))
+		old.Pods[0].Spec.Containers = append([]corev1.Container{{Name: "proxy", Image: "proxy"}}, old.Pods[0].Spec.Containers...)
+		old.Pods[0].Status.ContainerStatuses = append(old.Pods[0].Status.ContainerStatuses, *parse[corev1.ContainerStatus](t, running))
+
+		if jobs := preflight.TrialJobs(n, old, next); len(jobs) != 1 || preflight.IsGated(jobs[0]) != isKnown {
+			t.Errorf("%s: got the Jobs %+v", container, jobs)
 		}
 	}
 
@@ -159,6 +168,14 @@ func TestTrialJobs(t *testing.T) {
 	n.Spec.Hibernate = true
 	if same, other := preflight.TrialJobs(n, stopped, next), preflight.TrialJobs(n, preflight.Chain{}, next); len(same) != 0 || len(other) != 1 {
 		t.Errorf("a suspended network gets %d Jobs for its image, and %d for another", len(same), len(other))
+	}
+}
+
+func observeWithoutPod(trial *preflight.Trial, rejection string, now time.Time) {
+	if rejection == "" {
+		trial.ObserveSilence(now)
+	} else {
+		trial.ObserveRejection("job", rejection, now)
 	}
 }
 
@@ -185,17 +202,27 @@ func TestTrial(t *testing.T) {
 		{[]string{statusWith(lacksBinary)}, 0, conditions.ReasonCannotStart},
 		{[]string{statusWith("state: {terminated: {exitCode: 255, message: 'exec node: exec format error'}}")}, 0, conditions.ReasonCannotStart},
 		{[]string{"!pods is forbidden: exceeded quota: small"}, 0, "proceeds"},
-		{[]string{"!failed quota: small: must specify limits.cpu"}, 0, conditions.ReasonObjectRejected},
+		{[]string{"!pods is forbidden: failed quota: small: must specify limits.cpu"}, 0, conditions.ReasonObjectRejected},
 		{[]string{statusWith("state: {waiting: {reason: CreateContainerError}}")}, time.Hour, conditions.ReasonCannotStart},
 		{[]string{"!serviceaccount not found"}, 0, "proceeds"},
 		{[]string{"!a webhook denied the request"}, time.Hour, conditions.ReasonObjectRejected},
+		{[]string{"!a webhook denied the request", "!"}, time.Hour, conditions.ReasonObjectRejected},
+		{[]string{"!a webhook denied the request", "!serviceaccount not found"}, 0, conditions.ReasonObjectRejected},
+		{[]string{"!a webhook denied the request", "!exceeded quota"}, 0, "proceeds"},
+		{[]string{withSidecar(running, pullFailed)}, time.Hour, conditions.ReasonImageUnavailable},
+		{[]string{withSidecar(running, pulling)}, time.Minute, "waits"},
+		{[]string{withSidecar(pullFailed, pulling)}, time.Minute, "waits"},
+		{[]string{withSidecar(pullFailed, pulling)}, time.Hour, "proceeds"},
+		{[]string{withSidecar(lacksBinary, running)}, 0, "proceeds"},
+		{[]string{withSidecar("state: {waiting: {reason: CrashLoopBackOff}}", pullFailed)}, 0, conditions.ReasonImageUnavailable},
+		{[]string{"initContainerStatuses: [{name: proxy, " + pullFailed + "}], " + statusWith(pulling)}, time.Minute, "waits"},
 	} {
 		trial := preflight.Trial{Since: time.Unix(1e9, 0)}
 		for _, o := range tt.observations {
 			if rejection, hasNoPod := strings.CutPrefix(o, "!"); hasNoPod {
-				trial.Observe(nil, rejection, trial.Since.Add(tt.waited))
+				observeWithoutPod(&trial, rejection, trial.Since.Add(tt.waited))
 			} else {
-				trial.Observe(parse[corev1.Pod](t, "spec: {containers: [{name: node}]}, status: {"+o+"}"), "", trial.Since.Add(tt.waited))
+				trial.ObservePod(parse[corev1.Pod](t, "spec: {containers: [{name: proxy}, {name: node}]}, status: {"+o+"}"), trial.Since.Add(tt.waited))
 			}
 		}
 

@@ -7,6 +7,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
+	resourcehelper "k8s.io/component-helpers/resource"
 
 	"github.com/posnet/posnet/controllers/conditions"
 )
@@ -36,26 +37,46 @@ func (u usage) addClaim(claim *corev1.PersistentVolumeClaim) {
 	}
 }
 
-// addPod lacks what admission adds to a pod that does not exist yet, such as the defaults of a LimitRange.
-func (u usage) addPod(pod *corev1.Pod) {
-	u.count("count/pods")
+// with returns a copy in which some amounts are replaced.
+func (u usage) with(amounts usage) usage {
+	changed := usage{}
+	maps.Copy(changed, u)
+	maps.Copy(changed, amounts)
+
+	return changed
+}
+
+// addPod prefers what admission has shown, because a template lacks sidecars and the defaults of a LimitRange.
+func (u usage) addPod(pod *corev1.Pod, admitted usage) {
 	if hasEnded(pod) {
+		u.count("count/pods")
 		return
 	}
-	u.count("pods")
 
-	for _, c := range pod.Spec.Containers {
-		requests := corev1.ResourceList{}
-		maps.Copy(requests, c.Resources.Limits) // a limit is the default of its request
-		maps.Copy(requests, c.Resources.Requests)
-
-		for name, amount := range requests {
-			u.add(amount, string(name), "requests."+string(name))
-		}
-		for name, amount := range c.Resources.Limits {
-			u.add(amount, "limits."+string(name))
-		}
+	for name, amount := range podUsage(pod).with(admitted) {
+		u.add(amount, string(name))
 	}
+}
+
+// podUsage returns what a pod counts while it runs, with its init containers, sidecars and overhead.
+func podUsage(pod *corev1.Pod) usage {
+	u := usage{}
+	u.count("pods", "count/pods")
+
+	pod = pod.DeepCopy()
+	for i := range pod.Spec.Containers { // a limit is the default of its request, which a template may lack
+		r := &pod.Spec.Containers[i].Resources
+		r.Requests = corev1.ResourceList(usage(r.Limits).with(usage(r.Requests)))
+	}
+
+	for name, amount := range resourcehelper.PodRequests(pod, resourcehelper.PodResourcesOptions{}) {
+		u.add(amount, string(name), "requests."+string(name))
+	}
+	for name, amount := range resourcehelper.PodLimits(pod, resourcehelper.PodResourcesOptions{}) {
+		u.add(amount, "limits."+string(name))
+	}
+
+	return u
 }
 
 func hasEnded(pod *corev1.Pod) bool {
@@ -77,7 +98,7 @@ func (c Chain) usage() usage {
 		}
 	}
 	for _, pod := range c.Pods {
-		u.addPod(pod)
+		u.addPod(pod, c.admitted[pod])
 	}
 
 	return u

@@ -3,7 +3,6 @@ package preflight
 import (
 	"encoding/json"
 	"fmt"
-	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
@@ -11,6 +10,7 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
@@ -18,12 +18,21 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// TrialComponent is the value of resources.LabelComponent for the objects that try an image.
+// TrialComponent is the value of resources.LabelComponent for the objects of trials.
 const TrialComponent = "image-trial"
 
 // trialTTLSeconds is how long a Job remains after its pod has ended or was evicted. If the image has not started by then,
 // the operator creates the Job again. That must happen well within trialTime.
 const trialTTLSeconds = 60
+
+// gatedSeconds is how long a Job whose pod is never scheduled may exist. It ends one that the operator has lost track of.
+const gatedSeconds = 120
+
+const (
+	nodeContainer = "node"
+	// schedulingGate keeps a pod from the scheduler, which could preempt others for it.
+	schedulingGate = "posnet-admission-trial"
+)
 
 // TrialPolicyName has a dot, so that it is not the name of another network, which that network's policy has.
 func TrialPolicyName(network string) string { return network + "." + TrialComponent }
@@ -48,30 +57,81 @@ func TrialPolicy(n *v1alpha1.PosNetwork) *networkingv1.NetworkPolicy {
 	}
 }
 
-// TrialJobs returns a Job for each image of the next chain that no pod of the network has started.
+// TrialJobs returns a Job for each distinct pod template of the next chain. Those that run a new image come first. The pods
+// of the others only need to be admitted, and are gated.
+//
+// A network that will be suspended gets only one Job for each new image.
+func TrialJobs(n *v1alpha1.PosNetwork, old, next Chain) []*batchv1.Job {
+	known := knownImages(n, old)
+
+	var running, gated []*batchv1.Job
+	names := sets.New[string]()
+	for _, template := range next.templates() {
+		job := trialJob(n, template, known)
+		if names.Has(job.Name) {
+			continue
+		}
+		names.Insert(job.Name)
+
+		if !IsGated(job) {
+			running = append(running, job)
+		} else if !n.Spec.Hibernate {
+			gated = append(gated, job)
+		}
+		if n.Spec.Hibernate {
+			known.Insert(NodeImage(&template.Spec))
+		}
+	}
+
+	return append(running, gated...)
+}
+
+// knownImages returns the images that a node of the network has started.
 //
 // A suspended network has no pods. It is trusted with the images of its StatefulSets, so that its reset starts none.
-func TrialJobs(n *v1alpha1.PosNetwork, old, next Chain) (jobs []*batchv1.Job) {
-	var known []string
+func knownImages(n *v1alpha1.PosNetwork, old Chain) sets.Set[string] {
+	known := sets.New[string]()
 	for _, pod := range old.Pods {
-		if slices.ContainsFunc(pod.Status.ContainerStatuses, hasStarted) {
-			known = append(known, pod.Spec.Containers[0].Image)
+		if status, exists := nodeStatus(pod); exists && hasStarted(status) {
+			known.Insert(NodeImage(&pod.Spec))
 		}
 	}
 	if n.Spec.Hibernate && len(old.Pods) == 0 {
 		for _, template := range old.templates() {
-			known = append(known, template.Spec.Containers[0].Image)
+			known.Insert(NodeImage(&template.Spec))
 		}
 	}
 
-	for _, template := range next.templates() {
-		if image := template.Spec.Containers[0].Image; !slices.Contains(known, image) {
-			known = append(known, image)
-			jobs = append(jobs, trialJob(n, template))
+	return known
+}
+
+// NodeImage returns the image of the node's container.
+func NodeImage(pod *corev1.PodSpec) string {
+	for _, c := range pod.Containers {
+		if c.Name == nodeContainer {
+			return c.Image
 		}
 	}
 
-	return jobs
+	return ""
+}
+
+// IsGated reports whether the pod of a trial's Job is never scheduled.
+func IsGated(job *batchv1.Job) bool { return len(job.Spec.Template.Spec.SchedulingGates) > 0 }
+
+// WithAdmission returns the next chain with what the trials have shown of its pods. trials are by the name of their Job.
+func WithAdmission(n *v1alpha1.PosNetwork, old, next Chain, trials map[string]*Trial) Chain {
+	known := knownImages(n, old)
+
+	next.admitted = map[*corev1.Pod]usage{}
+	for _, pod := range next.Pods {
+		job := trialJob(n, &corev1.PodTemplateSpec{ObjectMeta: pod.ObjectMeta, Spec: pod.Spec}, known)
+		if trial := trials[job.Name]; trial != nil {
+			next.admitted[pod] = trial.podUsage
+		}
+	}
+
+	return next
 }
 
 func (c Chain) templates() (templates []*corev1.PodTemplateSpec) {
@@ -86,7 +146,7 @@ func (c Chain) templates() (templates []*corev1.PodTemplateSpec) {
 
 // trialJob prints the version of a node's program, without its keys and volumes. It keeps all else, even the
 // probes, so that policies judge its pod like that of the node.
-func trialJob(n *v1alpha1.PosNetwork, node *corev1.PodTemplateSpec) *batchv1.Job {
+func trialJob(n *v1alpha1.PosNetwork, node *corev1.PodTemplateSpec, knownImages sets.Set[string]) *batchv1.Job {
 	job := &batchv1.Job{ObjectMeta: trialMeta(n, "")}
 	job.Spec = batchv1.JobSpec{BackoffLimit: new(int32(0)), TTLSecondsAfterFinished: new(int32(trialTTLSeconds)), Template: *node.DeepCopy()}
 
@@ -106,6 +166,11 @@ func trialJob(n *v1alpha1.PosNetwork, node *corev1.PodTemplateSpec) *batchv1.Job
 	pod.TopologySpreadConstraints = nil
 	if pod.Affinity != nil {
 		pod.Affinity = &corev1.Affinity{NodeAffinity: pod.Affinity.NodeAffinity}
+	}
+
+	if knownImages.Has(container.Image) {
+		pod.SchedulingGates = []corev1.PodSchedulingGate{{Name: schedulingGate}}
+		job.Spec.ActiveDeadlineSeconds = new(int64(gatedSeconds))
 	}
 
 	inherit.Add(job, n.Spec.InheritedMetadata, job)

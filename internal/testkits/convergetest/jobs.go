@@ -1,9 +1,12 @@
 package convergetest
 
 import (
+	"context"
+
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	kube "sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/internal/testkits/memcluster"
 )
@@ -11,19 +14,44 @@ import (
 // pullDuration is how long the pod of a Job takes to get its image, or to fail at that.
 const pullDuration second = 3
 
-// runJobs plays the controller, the kubelet and the garbage collector for the Jobs that try an image. Their pods take no
-// room on the hosts.
+// runJobs plays the controller, the kubelet and the garbage collector for the Jobs of trials. Their pods take no room on
+// the hosts.
 func (p *publisher) runJobs() {
 	w := p.world
+	p.collectTrialPods()
+
 	for _, job := range memcluster.All[*batchv1.Job](w.api.server) {
+		check(w.api.server.IndexField(context.Background(), &corev1.Event{}, "involvedObject.uid", involvedObject))
+
 		name := job.Name + "-pod"
 		isPulled := !(w.now - pullDuration).time().Before(job.CreationTimestamp.Time)
-		if isPulled && find[*corev1.Pod](w.api, name) == nil {
+		if find[*corev1.Pod](w.api, name) != nil {
+			continue
+		}
+
+		switch pod := newTrialPod(job, name); {
+		case len(pod.Spec.SchedulingGates) > 0:
+			w.log("admitted pod")
+			pod.Status = corev1.PodStatus{Phase: corev1.PodPending}
+			p.addTrialPod(pod)
+		case isPulled:
 			w.log("tried image")
-			p.put(newTrialPod(job, name))
-			p.trialPods = append(p.trialPods, name)
+			p.addTrialPod(pod)
 		}
 	}
+}
+
+func involvedObject(event kube.Object) []string {
+	return []string{string(event.(*corev1.Event).InvolvedObject.UID)}
+}
+
+func (p *publisher) addTrialPod(pod *corev1.Pod) {
+	p.put(pod)
+	p.trialPods = append(p.trialPods, pod.Name)
+}
+
+func (p *publisher) collectTrialPods() {
+	w := p.world
 
 	var left []string
 	for _, name := range p.trialPods {

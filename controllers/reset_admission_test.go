@@ -1,0 +1,206 @@
+package controllers_test
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/yaml"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/test/await"
+)
+
+const admittedSpec = twoValidators + activeBuilder
+
+// addRule applies an object in YAML, in which NS stands for the namespace.
+func (r *testEnv) addRule(text string) *unstructured.Unstructured {
+	r.t.Helper()
+
+	u := &unstructured.Unstructured{}
+	if err := yaml.Unmarshal([]byte(strings.ReplaceAll(text, "NS", r.namespace)), &u.Object); err != nil {
+		r.t.Fatal(err)
+	}
+	if err := r.client.Apply(r.t.Context(), client.ApplyConfigurationFromUnstructured(u), client.FieldOwner("admin")); err != nil {
+		r.t.Fatal(err)
+	}
+	return u
+}
+
+// addQuota also plays the quota controller. Its arguments are objects in YAML.
+func (r *testEnv) addQuota(hard, used string) *corev1.ResourceQuota {
+	r.t.Helper()
+
+	quota := &corev1.ResourceQuota{ObjectMeta: r.objectMeta("")}
+	quota.GenerateName = "team-"
+	var status corev1.ResourceQuotaStatus
+	if err := yaml.Unmarshal(fmt.Appendf(nil, "{hard: %s, used: %s}", hard, used), &status); err != nil {
+		r.t.Fatal(err)
+	}
+	quota.Spec.Hard = status.Hard
+	r.create(quota)
+
+	quota.Status = status
+	if err := r.client.Status().Update(r.t.Context(), quota); err != nil {
+		r.t.Fatal(err)
+	}
+	return quota
+}
+
+func (r *testEnv) addLimitRange(limit string) {
+	r.addRule("{apiVersion: v1, kind: LimitRange, metadata: {name: team, namespace: NS}, spec: {limits: [" + limit + "]}}")
+}
+
+// awaitAdmission waits until a dry run of a bare pod has an error with a text. Admission reads its rules from caches.
+func (r *testEnv) awaitAdmission(text string) {
+	r.t.Helper()
+
+	await.NoError(r.t, "admission knows the rule", func() error {
+		pod := &corev1.Pod{ObjectMeta: r.objectMeta("probe"), Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "a", Image: "a"}}}}
+		if err := r.client.Create(r.t.Context(), pod, client.DryRunAll); err == nil || !strings.Contains(err.Error(), text) {
+			return fmt.Errorf("the dry run has the error %w", err)
+		}
+		return nil
+	})
+}
+
+func newEnvWithChain(t *testing.T) (*testEnv, savedChain) {
+	t.Parallel()
+	r := newTestEnv(t)
+	r.deploy("alpha", admittedSpec)
+	r.await("alpha", "there is a block", hasBlock)
+
+	return r, r.saveChain("alpha")
+}
+
+func TestResetAsksTheAPIServer(t *testing.T) {
+	limiting := func(limit string) func(*testEnv) { return func(r *testEnv) { r.addLimitRange(limit) } }
+	const appArmor = "container.apparmor.security.beta.kubernetes.io/node: unconfined"
+
+	for name, tt := range map[string]struct {
+		prepare       func(*testEnv)
+		edit, stalled string
+	}{
+		"a limit that a full quota demands": {
+			prepare: func(r *testEnv) {
+				r.addQuota("{pods: 2, limits.memory: 4Gi}", "{pods: 2, limits.memory: 0}")
+				r.awaitAdmission("must specify")
+			},
+			stalled: "ObjectRejected: must specify limits.memory",
+		},
+		"a minimum": {
+			prepare: limiting("{type: Pod, min: {cpu: 1, memory: 1Gi}}"), stalled: "ObjectRejected: usage per Pod is 1",
+		},
+		"a ratio": {
+			prepare: limiting("{type: Container, maxLimitRequestRatio: {cpu: 2}}"), stalled: "ObjectRejected: max limit to request ratio",
+		},
+		"a default below the request": {
+			prepare: limiting("{type: Container, default: {memory: 32Mi}}"), stalled: "ObjectRejected: must be less than or equal to",
+		},
+		"a large volume": {
+			prepare: limiting("{type: PersistentVolumeClaim, max: {storage: 20Gi}}"),
+			edit:    "  storage: {size: 50Gi}\n", stalled: "ObjectRejected: usage per PersistentVolumeClaim is 20Gi",
+		},
+		"a priority class": {edit: "  template: {priorityClassName: mistyped}\n", stalled: "ObjectRejected: no PriorityClass"},
+		"a runtime class":  {edit: "  template: {runtimeClassName: mistyped}\n", stalled: "ObjectRejected: RuntimeClass"},
+		"Pod Security": {
+			prepare: func(r *testEnv) {
+				r.addRule("{apiVersion: v1, kind: Namespace, metadata: {name: NS, labels: {pod-security.kubernetes.io/enforce: restricted}}}")
+				r.awaitAdmission("violates PodSecurity")
+			},
+			edit: "  template: {annotations: {" + appArmor + "}}\n", stalled: "ObjectRejected: violates PodSecurity",
+		},
+		"defaults above a quota": {
+			prepare: func(r *testEnv) {
+				r.addLimitRange("{type: Container, default: {memory: 512Mi}}")
+				r.addQuota("{limits.memory: 768Mi}", "{limits.memory: 0}")
+			},
+			stalled: "QuotaExceeded: needs 1Gi of limits.memory",
+		},
+		"defaults above a full quota": {
+			prepare: func(r *testEnv) {
+				r.addQuota("{limits.memory: 256Mi}", "{limits.memory: 0}")
+				r.awaitAdmission("must specify")
+				r.addLimitRange("{type: Container, default: {memory: 512Mi}}")
+				r.awaitAdmission("exceeded quota")
+			},
+			stalled: "QuotaExceeded: needs 1Gi of limits.memory",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r, old := newEnvWithChain(t)
+			if tt.prepare != nil {
+				tt.prepare(r)
+			}
+
+			r.deploy("alpha", admittedSpec+tt.edit+old.request())
+			r.await("alpha", "the reset is stalled", func(n *v1alpha1.PosNetwork) bool {
+				if n.Status.NetworkID != old.id {
+					t.Fatal("the chain is deleted")
+				}
+				return hasCondition(n, v1alpha1.ConditionStalled, "True "+tt.stalled)
+			})
+			old.assertKept()
+
+			r.deploy("alpha", admittedSpec)
+			r.awaitReady("alpha")
+			r.awaitNoJobs()
+		})
+	}
+}
+
+func TestBlockedResetOutlastsTheOperator(t *testing.T) {
+	r, old := newEnvWithChain(t)
+	full := r.addQuota("{pods: 2}", "{pods: 2}")
+	demanding := r.addQuota("{limits.memory: 4Gi}", "{limits.memory: 0}")
+	r.awaitAdmission("must specify")
+
+	r.deploy("alpha", admittedSpec+old.request())
+	r.awaitCondition("alpha", v1alpha1.ConditionStalled, "True ObjectRejected")
+
+	r.stop()
+	r.startOperator()
+	height := r.get("alpha").Status.Height
+	r.awaitTimeout("alpha", "the chain continues", func(n *v1alpha1.PosNetwork) bool { return n.Status.Height > height+2 })
+	old.assertKept()
+
+	r.delete(demanding)
+	r.awaitTimeout("alpha", "the reset begins", func(n *v1alpha1.PosNetwork) bool { return n.Status.NetworkID != old.id })
+	r.delete(full)
+	old.awaitReplaced()
+}
+
+// The policy's text resembles that of a quota.
+func TestResetOutlastsAPolicyAgainstItsTrial(t *testing.T) {
+	r, old := newEnvWithChain(t)
+	policy := r.addRule(`
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: {name: NS}
+spec:
+  matchConstraints:
+    namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: NS}}
+    resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}]
+  validations: [{expression: has(object.spec.volumes), message: pods must specify volumes}]`)
+	binding := r.addRule(`
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: {name: NS}
+spec: {policyName: NS, validationActions: [Deny]}`)
+	r.awaitAdmission("must specify volumes")
+
+	r.deploy("alpha", admittedSpec+"  image: next\n"+old.request())
+	r.awaitCondition("alpha", v1alpha1.ConditionStalled, "True ObjectRejected: must specify volumes")
+	old.assertKept()
+
+	r.deploy("alpha", admittedSpec+old.request())
+	old.awaitReplaced()
+	r.awaitEvent("alpha", "Warning PodNotTried: ")
+	r.awaitNoJobs()
+
+	r.delete(binding)
+	r.delete(policy)
+}
