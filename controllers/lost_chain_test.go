@@ -37,7 +37,8 @@ func TestLossAfterAValidatorOfTheGenesisHasLeft(t *testing.T) {
 	}
 
 	s.run(s.awaitAdvice("alpha", `(kubectl posnet reset -n \S+ alpha)`) + " --yes")
-	if n := r.awaitReady("alpha"); n.Status.NetworkID == lost || meta.FindStatusCondition(n.Status.Conditions, v1alpha1.ConditionChainLost) != nil {
+	n := r.awaitReady("alpha")
+	if n.Status.NetworkID == lost || meta.FindStatusCondition(n.Status.Conditions, v1alpha1.ConditionChainLost) != nil {
 		t.Errorf("the reset has left the loss: %s", formatStatus(n))
 	}
 }
