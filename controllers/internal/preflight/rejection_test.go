@@ -2,7 +2,7 @@ package preflight
 
 import "testing"
 
-// The messages are those of Kubernetes 1.30 and 1.34. TestResetAsksTheAPIServer in package controllers provokes them.
+// TestResetAsksTheAPIServer in package controllers gets most of these messages from a real API server.
 func TestClassify(t *testing.T) {
 	const forbidden = `Error creating: pods "alpha-image-0-x" is forbidden: `
 	const policy = forbidden + "ValidatingAdmissionPolicy 'team' with binding 'team' denied request: "

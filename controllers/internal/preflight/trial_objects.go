@@ -14,6 +14,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/manifests/containers"
 	"github.com/posnet/posnet/internal/manifests/inherit"
 	"github.com/posnet/posnet/node/types"
 )
@@ -28,11 +29,8 @@ const trialTTLSeconds = 60
 // gatedSeconds is how long a Job whose pod is never scheduled may exist. It ends one that the operator has lost track of.
 const gatedSeconds = 120
 
-const (
-	nodeContainer = "node"
-	// schedulingGate keeps a pod from the scheduler, which could preempt others for it.
-	schedulingGate = "posnet-admission-trial"
-)
+// schedulingGate keeps a pod from the scheduler, which could preempt others for it.
+const schedulingGate = "posnet-admission-trial"
 
 // TrialPolicyName has a dot, so that it is not the name of another network, which that network's policy has.
 func TrialPolicyName(network string) string { return network + "." + TrialComponent }
@@ -79,7 +77,7 @@ func TrialJobs(n *v1alpha1.PosNetwork, old, next Chain) []*batchv1.Job {
 			gated = append(gated, job)
 		}
 		if n.Spec.Hibernate {
-			known.Insert(NodeImage(&template.Spec))
+			known.Insert(containers.NodeImage(&template.Spec))
 		}
 	}
 
@@ -92,28 +90,17 @@ func TrialJobs(n *v1alpha1.PosNetwork, old, next Chain) []*batchv1.Job {
 func knownImages(n *v1alpha1.PosNetwork, old Chain) sets.Set[string] {
 	known := sets.New[string]()
 	for _, pod := range old.Pods {
-		if status, exists := nodeStatus(pod); exists && hasStarted(status) {
-			known.Insert(NodeImage(&pod.Spec))
+		if hasStarted(containers.Status(pod, containers.Node)) {
+			known.Insert(containers.NodeImage(&pod.Spec))
 		}
 	}
 	if n.Spec.Hibernate && len(old.Pods) == 0 {
 		for _, template := range old.templates() {
-			known.Insert(NodeImage(&template.Spec))
+			known.Insert(containers.NodeImage(&template.Spec))
 		}
 	}
 
 	return known
-}
-
-// NodeImage returns the image of the node's container.
-func NodeImage(pod *corev1.PodSpec) string {
-	for _, c := range pod.Containers {
-		if c.Name == nodeContainer {
-			return c.Image
-		}
-	}
-
-	return ""
 }
 
 // IsGated reports whether the pod of a trial's Job is never scheduled.
