@@ -1,13 +1,20 @@
 package controllers_test
 
 import (
+	"context"
+	"encoding/base64"
+	"encoding/pem"
 	"fmt"
+	"net/http/httptest"
 	"strings"
+	"sync/atomic"
 	"testing"
 
+	admissionv1 "k8s.io/api/admission/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 	"sigs.k8s.io/yaml"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -16,12 +23,12 @@ import (
 
 const admittedSpec = twoValidators + activeBuilder
 
-// addRule applies an object in YAML, in which NS stands for the namespace.
+// addRule applies an object in YAML, in which $ns stands for the namespace.
 func (r *testEnv) addRule(text string) *unstructured.Unstructured {
 	r.t.Helper()
 
 	u := &unstructured.Unstructured{}
-	if err := yaml.Unmarshal([]byte(strings.ReplaceAll(text, "NS", r.namespace)), &u.Object); err != nil {
+	if err := yaml.Unmarshal([]byte(strings.ReplaceAll(text, "$ns", r.namespace)), &u.Object); err != nil {
 		r.t.Fatal(err)
 	}
 	if err := r.client.Apply(r.t.Context(), client.ApplyConfigurationFromUnstructured(u), client.FieldOwner("admin")); err != nil {
@@ -51,17 +58,60 @@ func (r *testEnv) addQuota(hard, used string) *corev1.ResourceQuota {
 }
 
 func (r *testEnv) addLimitRange(limit string) {
-	r.addRule("{apiVersion: v1, kind: LimitRange, metadata: {name: team, namespace: NS}, spec: {limits: [" + limit + "]}}")
+	r.addRule("{apiVersion: v1, kind: LimitRange, metadata: {name: team, namespace: $ns}, spec: {limits: [" + limit + "]}}")
 }
 
-// awaitAdmission waits until a dry run of a bare pod has an error with a text. Admission reads its rules from caches.
+// tryPod creates a bare pod as a dry run.
+func (r *testEnv) tryPod() error {
+	pod := &corev1.Pod{ObjectMeta: r.objectMeta("probe"), Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "a", Image: "a"}}}}
+
+	return r.client.Create(r.t.Context(), pod, client.DryRunAll)
+}
+
+// awaitAdmission waits until a pod is rejected with a text. Admission reads its rules from caches.
 func (r *testEnv) awaitAdmission(text string) {
 	r.t.Helper()
 
 	await.NoError(r.t, "admission knows the rule", func() error {
-		pod := &corev1.Pod{ObjectMeta: r.objectMeta("probe"), Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "a", Image: "a"}}}}
-		if err := r.client.Create(r.t.Context(), pod, client.DryRunAll); err == nil || !strings.Contains(err.Error(), text) {
+		if err := r.tryPod(); err == nil || !strings.Contains(err.Error(), text) {
 			return fmt.Errorf("the dry run has the error %w", err)
+		}
+		return nil
+	})
+}
+
+// injectSidecar adds a webhook that puts a proxy first in each new pod, without a security context.
+func (r *testEnv) injectSidecar() {
+	const patch = `[{"op": "add", "path": "/spec/containers/0",
+		"value": {"name": "proxy", "image": "proxy", "resources": {"requests": {"memory": "512Mi"}}}}]`
+
+	var isCalled atomic.Bool
+	server := httptest.NewTLSServer(&admission.Webhook{
+		Handler: admission.HandlerFunc(func(context.Context, admission.Request) admission.Response {
+			isCalled.Store(true)
+			response := admission.Allowed("")
+			response.Patch, response.PatchType = []byte(patch), new(admissionv1.PatchTypeJSONPatch)
+			return response
+		}),
+	})
+	r.t.Cleanup(server.Close)
+
+	ca := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: server.Certificate().Raw})
+	r.addRule(fmt.Sprintf(`
+apiVersion: admissionregistration.k8s.io/v1
+kind: MutatingWebhookConfiguration
+metadata: {name: $ns}
+webhooks:
+- name: mesh.posnet.example
+  clientConfig: {url: %q, caBundle: %s}
+  namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: $ns}}
+  rules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}]
+  sideEffects: None
+  admissionReviewVersions: [v1]`, server.URL, base64.StdEncoding.EncodeToString(ca)))
+
+	await.NoError(r.t, "admission calls the webhook", func() error {
+		if err := r.tryPod(); !isCalled.Load() {
+			return fmt.Errorf("it is not called: %w", err)
 		}
 		return nil
 	})
@@ -78,7 +128,6 @@ func newEnvWithChain(t *testing.T) (*testEnv, savedChain) {
 
 func TestResetAsksTheAPIServer(t *testing.T) {
 	limiting := func(limit string) func(*testEnv) { return func(r *testEnv) { r.addLimitRange(limit) } }
-	const appArmor = "container.apparmor.security.beta.kubernetes.io/node: unconfined"
 
 	for name, tt := range map[string]struct {
 		prepare       func(*testEnv)
@@ -108,10 +157,18 @@ func TestResetAsksTheAPIServer(t *testing.T) {
 		"a runtime class":  {edit: "  template: {runtimeClassName: mistyped}\n", stalled: "ObjectRejected: RuntimeClass"},
 		"Pod Security": {
 			prepare: func(r *testEnv) {
-				r.addRule("{apiVersion: v1, kind: Namespace, metadata: {name: NS, labels: {pod-security.kubernetes.io/enforce: restricted}}}")
+				r.addRule("{apiVersion: v1, kind: Namespace, metadata: {name: $ns, labels: {pod-security.kubernetes.io/enforce: restricted}}}")
 				r.awaitAdmission("violates PodSecurity")
+				r.injectSidecar()
 			},
-			edit: "  template: {annotations: {" + appArmor + "}}\n", stalled: "ObjectRejected: violates PodSecurity",
+			stalled: "ObjectRejected: violates PodSecurity",
+		},
+		"a sidecar above a quota": {
+			prepare: func(r *testEnv) {
+				r.injectSidecar()
+				r.addQuota("{requests.memory: 1Gi}", "{requests.memory: 128Mi}")
+			},
+			stalled: "QuotaExceeded: needs 1152Mi of requests.memory",
 		},
 		"defaults above a quota": {
 			prepare: func(r *testEnv) {
@@ -179,17 +236,17 @@ func TestResetOutlastsAPolicyAgainstItsTrial(t *testing.T) {
 	policy := r.addRule(`
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
-metadata: {name: NS}
+metadata: {name: $ns}
 spec:
   matchConstraints:
-    namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: NS}}
+    namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: $ns}}
     resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}]
   validations: [{expression: has(object.spec.volumes), message: pods must specify volumes}]`)
 	binding := r.addRule(`
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicyBinding
-metadata: {name: NS}
-spec: {policyName: NS, validationActions: [Deny]}`)
+metadata: {name: $ns}
+spec: {policyName: $ns, validationActions: [Deny]}`)
 	r.awaitAdmission("must specify volumes")
 
 	r.deploy("alpha", admittedSpec+"  image: next\n"+old.request())
