@@ -12,6 +12,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/internal/manifests/containers"
 )
 
 // withClaimTemplates returns the validators whose StatefulSets are from release 8bc7d42.
@@ -42,7 +43,7 @@ func (c Cluster) StatefulSetsToReplace(cannotRestart func(validator string) stri
 // replacementBlocker returns what the user must do before a StatefulSet is replaced; empty: nothing.
 func replacementBlocker(spec *v1alpha1.PosNetworkSpec, set *appsv1.StatefulSet) string {
 	switch {
-	case spec.Image == set.Spec.Template.Spec.Containers[0].Image:
+	case spec.Image == containers.NodeImage(&set.Spec.Template.Spec):
 		return "remove or update spec.image"
 	case !spec.Hibernate && !ptr.Deref(spec.Disruption.AllowQuorumLoss, false):
 		return "set spec.disruption.allowQuorumLoss to true"

@@ -33,7 +33,7 @@ func TestStatefulSetsToReplace(t *testing.T) {
 		f.Network.Spec.Disruption.AllowQuorumLoss = new(true)
 		for _, name := range []string{"a", "b"} {
 			f.StatefulSets[name].Spec.VolumeClaimTemplates = make([]corev1.PersistentVolumeClaim, 1)
-			f.StatefulSets[name].Spec.Template.Spec.Containers = []corev1.Container{{Image: "old"}}
+			f.StatefulSets[name].Spec.Template.Spec.Containers = []corev1.Container{{Name: "mesh"}, {Name: "node", Image: "old"}}
 		}
 
 		tt.change(f)

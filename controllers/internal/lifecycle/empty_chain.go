@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/manifests/containers"
 	"github.com/posnet/posnet/node/genesis"
 )
 
@@ -90,9 +91,9 @@ func (h *ChainHistory) recordPods(c Cluster) {
 }
 
 func hasRun(pod *corev1.Pod) bool {
-	return slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool {
-		return c.State.Running != nil || c.State.Terminated != nil || c.LastTerminationState.Terminated != nil
-	})
+	c := containers.Status(pod, containers.Node)
+
+	return c.State.Running != nil || c.State.Terminated != nil || c.LastTerminationState.Terminated != nil
 }
 
 // hasQuorumStarted reports whether the validators that have run could have committed the first block.

@@ -50,7 +50,9 @@ func TestChainIsEmpty(t *testing.T) {
 	withC := func(status corev1.ContainerStatus) func(*fixture) {
 		return func(f *fixture) {
 			f.run("a", "b")
-			f.Pods["c"].Status.ContainerStatuses = []corev1.ContainerStatus{status}
+			status.Name = "node"
+			sidecar := corev1.ContainerStatus{Name: "mesh", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}
+			f.Pods["c"].Status.ContainerStatuses = []corev1.ContainerStatus{sidecar, status}
 		}
 	}
 

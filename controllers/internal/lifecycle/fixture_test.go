@@ -93,7 +93,8 @@ func (f *fixture) removeStatefulSets() {
 
 func (f *fixture) run(validators ...string) {
 	for _, name := range validators {
-		f.Pods[name].Status.ContainerStatuses = []corev1.ContainerStatus{{State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}}
+		running := corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}
+		f.Pods[name].Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "node", State: running}}
 	}
 }
 
