@@ -38,7 +38,9 @@ await holds status '.oldest > 3'
 "$posnet" fault delay 3s alice --for 1h
 "$posnet" fault wipe bob &
 wipe=$!
-await at 1 holds status '.backfill.active and .oldest < .backfill.executedFrom'
+
+# Until he votes, bob requests further blocks, so the stored chain would grow at its next start.
+await at 1 holds status '.voting and .backfill.active and .oldest < .backfill.executedFrom'
 at 1 call status | jq .backfill >reported/backfill-bob.json
 
 # The command would wait for the end of the backfill.
