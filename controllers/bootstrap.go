@@ -12,7 +12,6 @@ import (
 func (r *Reconciler) bootstrap(ctx context.Context, observed *observedState, h *networkHistory) (*observedState, *outcome) {
 	s := new(*observed)
 	s.cluster = observed.cluster.clone() // the loader of keys adds the objects that the cache lacks
-	s.keys = &networkKeys{}
 	out := &outcome{cluster: s.cluster}
 
 	if s.settled == nil {

@@ -211,7 +211,7 @@ func TestUnschedulablePods(t *testing.T) {
 		}
 
 		issues, err := newPodDiagnosis(newEventLookup(&fakeEventReader{}, clock.RealClock{})).issues(t.Context(), cluster, time.Now())
-		s := &observedState{now: time.Now(), cluster: cluster, podIssues: issues}
+		s := &observedState{now: time.Now(), chainState: chainState{cluster: cluster, podIssues: issues}}
 		if err != nil || issues["a"].Reason != tt.reason || s.awaitsScheduler("a") != tt.isWaiting {
 			t.Errorf("%+v: got %#v, waiting %v, error %v", tt, issues, s.awaitsScheduler("a"), err)
 		}
@@ -244,7 +244,7 @@ func TestSlowVolume(t *testing.T) {
 
 		lookup := newEventLookup(&fakeEventReader{items: tt.events}, clock.RealClock{})
 		issues, err := newPodDiagnosis(lookup).issues(t.Context(), cluster, now)
-		s := &observedState{now: now, cluster: cluster, podIssues: issues}
+		s := &observedState{now: now, chainState: chainState{cluster: cluster, podIssues: issues}}
 		got := issues["a"].Reason + ": " + issues["a"].Message
 		if err != nil || !strings.HasPrefix(got, tt.want) || s.awaitsScheduler("a") != tt.isWaiting {
 			t.Errorf("after %d s: got %q, waiting %v, error %v, want %q", tt.seconds, got, s.awaitsScheduler("a"), err, tt.want)
