@@ -156,6 +156,16 @@ func TestResetProceedsWithoutAnAdmittedPod(t *testing.T) {
 	}
 }
 
+// No watch reports a rejection, and a full quota must not delay a reset for long.
+func TestResetPollsForARejection(t *testing.T) {
+	c := newClusterWithReset(t)
+	c.jobs.isDown = true
+
+	if delay := c.reconcile().RequeueAfter; delay == 0 || delay > time.Second/2 {
+		t.Errorf("the next reconcile follows after %v", delay)
+	}
+}
+
 func TestResetTriesEachDistinctTemplate(t *testing.T) {
 	c := newClusterWithReset(t)
 	c.edit(func(s *v1alpha1.PosNetworkSpec) {
