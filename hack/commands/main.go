@@ -1,8 +1,8 @@
-// Command commands writes docs/reference/commands.md from the help of posnet and of kubectl posnet. It runs in the
-// root of the repository.
+// Command commands writes docs/reference/commands.md from the help of posnet and of kubectl posnet, and
+// docs/overview.md from the README. It runs in the root of the repository.
 //
 //	go run ./hack/commands      # "make manifests" runs this
-//	go run ./hack/commands DIR  # writes the page below DIR
+//	go run ./hack/commands DIR  # writes the pages below DIR
 package main
 
 import (
@@ -49,7 +49,18 @@ func generate(ctx context.Context, out string) error {
 		return err
 	}
 
-	path := filepath.Join(out, pageFile)
+	if err := writePage(filepath.Join(out, pageFile), text); err != nil {
+		return err
+	}
+
+	readme, err := os.ReadFile(readmeFile)
+	if err != nil {
+		return err
+	}
+	return writePage(filepath.Join(out, overviewFile), overview(string(readme)))
+}
+
+func writePage(path, text string) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		return err
 	}
