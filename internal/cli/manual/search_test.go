@@ -70,6 +70,7 @@ func TestSearchEndsAtMissingWord(t *testing.T) {
 func TestResultsLeadToTheWord(t *testing.T) {
 	for word, wanted := range map[string]string{
 		"bookmark": "build#", "python": "python-client", "up": "reference/commands#posnet-up", "验证者": "teach.zh-CN",
+		"smart contracts": "overview",
 	} {
 		out, err := printPage(word)
 		if err != nil || !strings.Contains(out, wanted) || strings.Count(out, "\n") >= 24 {
@@ -93,5 +94,23 @@ func TestAllSearchesTheNameOfAPage(t *testing.T) {
 
 	if results := resultLine.FindAllString(out, -1); err != nil || len(results) <= shownMatches {
 		t.Errorf("got %d results and the error %v, want more than %d", len(results), err, shownMatches)
+	}
+}
+
+func TestWholeWordsComeFirst(t *testing.T) {
+	const page = "## Fields\nSet `windowBlocks` and `proposeTimeout`, then lower `windowBlocks` and `proposeTimeout`.\n" +
+		"## Forms\nA window ends after timeouts. The next window has longer timeouts.\n" +
+		"## Whole\nWindows has a timeout.\n"
+
+	var sections []section
+	for _, part := range markdown.Parts(page) {
+		sections = append(sections, section{Part: part})
+	}
+
+	for _, request := range []string{"windows", "TIMEOUT", "Windows timeout"} {
+		matches := search(sections, strings.Fields(request))
+		if len(matches) != len(sections) || matches[0].Anchor != "whole" {
+			t.Errorf("%s finds %v, want all sections, and the one with the whole word first", request, matches)
+		}
 	}
 }
