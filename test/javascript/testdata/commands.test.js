@@ -1,6 +1,7 @@
 // The helper hides nothing that its commands know.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
+import { setImmediate } from "node:timers/promises";
 import { startNetwork } from "posnet-client/testing";
 
 describe("commands", { concurrency: true }, () => {
@@ -12,6 +13,7 @@ describe("commands", { concurrency: true }, () => {
     await network.client.mint("label:till", 5, { wait: false });
     await network.checkpoint();
     await network.stop("alice");
+    await setImmediate(); // Node delivers a warning in the next tick
 
     assert.equal(warnings.filter((text) => /record/.test(text)).length, 1, warnings.join());
     assert.ok(warnings.some((text) => /halted/.test(text)), warnings.join());
