@@ -25,6 +25,7 @@ wait
 
 func TestSaveKeepsBusyProcesses(t *testing.T) {
 	suitetest.FullOnly(t, "a process runs at full speed for a second")
+	suitetest.DependOnSources(t, "devnet/internal/drivertest")
 
 	// A parallel test that forks could inherit the open file, which then cannot be run. So another process writes it.
 	program := filepath.Join(t.TempDir(), "node")

@@ -10,7 +10,7 @@ import (
 	"syscall"
 	"testing"
 
-	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/test/await"
 )
 
@@ -23,6 +23,8 @@ func check(t *testing.T, err error) {
 
 // startSleeper starts a process in a group, or in a new one for the group 0.
 func startSleeper(t *testing.T, group int) (pid int) {
+	suitetest.DependOnSources(t, "devnet/internal/suspend")
+
 	cmd := exec.Command("sleep", "3600")
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pgid: group}
 	check(t, cmd.Start())
