@@ -21,6 +21,7 @@ var usedCommands sync.Map
 var exemptCommands = map[string]string{
 	"up":         "it runs the nodes of its own release",
 	"test":       "it runs the nodes of its own release",
+	"node":       "it runs a node of its own release",
 	"init":       "it only writes a manifest",
 	"lab":        "it checks the server of a student",
 	"version":    "it contacts no node",
