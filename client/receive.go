@@ -84,8 +84,8 @@ func errorMessage(a *message.Response) string {
 // receive passes an event to the subscription, or a response to its request.
 func (c *Client) receive(text []byte) error {
 	if bytes.HasPrefix(text, []byte(eventPrefix)) {
-		var e message.Event
-		if err := json.Unmarshal(text, &e); err != nil {
+		e, err := decodeEvent(text)
+		if err != nil {
 			return fmt.Errorf("the node sent an invalid event: %s", sanitizeText(err.Error()))
 		}
 		if !hasContent(&e) {
