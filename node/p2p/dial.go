@@ -30,22 +30,16 @@ func (b *backoff) next() time.Duration {
 func (m *Mesh) maintainLink(ctx context.Context, p Peer, kind LinkKind) {
 	var pace backoff
 	var pause time.Duration
-	yields := !m.hasSmallerKey(p.Key) // until the link has been up once
-	if dialsQueue := len(m.config.Peers)*len(linkKinds) > maxDials; yields && dialsQueue {
-		pause = queueDelay
-	}
-
 	for sleep(ctx, pause) {
 		l := m.activeLink(p.Key, kind)
 		if l == nil {
 			var err error
-			if l, err = m.dial(ctx, p, kind, yields); err != nil {
+			if l, err = m.dial(ctx, p, kind); err != nil {
 				m.logDialError(ctx, p, kind, err)
 				pause = pace.next()
 				continue
 			}
 		}
-		yields = false
 
 		select {
 		case <-l.readerDone:
@@ -80,9 +74,9 @@ func sleep(ctx context.Context, pause time.Duration) bool {
 	}
 }
 
-// dial makes one attempt. The returned link is registered and running. If the dial yields, it is subject to firstDialHold.
-func (m *Mesh) dial(ctx context.Context, p Peer, kind LinkKind, yields bool) (*link, error) {
-	slot, err := m.acquireDialSlot(ctx, yields)
+// dial makes one attempt. The returned link is registered and running.
+func (m *Mesh) dial(ctx context.Context, p Peer, kind LinkKind) (*link, error) {
+	slot, err := m.dialSlots.acquire(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -104,13 +98,6 @@ func (m *Mesh) dial(ctx context.Context, p Peer, kind LinkKind, yields bool) (*l
 	}
 	m.wg.Go(func() { m.runLink(l) })
 	return l, nil
-}
-
-func (m *Mesh) acquireDialSlot(ctx context.Context, yields bool) (*dialSlot, error) {
-	if yields {
-		return m.firstDials.acquireSlot(ctx, m.dialSlots)
-	}
-	return m.dialSlots.acquire(ctx)
 }
 
 // connect opens a connection, and calls connected between TCP and TLS. The handshake of the link follows.

@@ -24,7 +24,7 @@ func TestDialCanceledDuringUpgrade(t *testing.T) {
 
 	result := make(chan error, 1)
 	go func() {
-		_, err := node.dial(ctx, peerOf(1, listener.Addr()), VoteLink, false)
+		_, err := node.dial(ctx, peerOf(1, listener.Addr()), VoteLink)
 		result <- err
 	}()
 

@@ -80,3 +80,14 @@ func TestWritesOfIdleLinks(t *testing.T) {
 		})
 	}
 }
+
+// hookedConn calls a function before each write.
+type hookedConn struct {
+	net.Conn
+	beforeWrite func()
+}
+
+func (c hookedConn) Write(p []byte) (int, error) {
+	c.beforeWrite()
+	return c.Conn.Write(p)
+}

@@ -89,9 +89,6 @@ func (m *Mesh) handleInbound(l *link) {
 	err := m.acceptHandshake(l)
 	stop()
 	if err == nil {
-		if !m.hasSmallerKey(l.key) {
-			m.firstDials.observe(time.Since(l.conn.acceptedAt))
-		}
 		m.runLink(l)
 		return
 	}
@@ -125,9 +122,7 @@ type conn struct {
 	// handshakeBytes counts the bytes read during the handshake, at most maxHandshakeBytes.
 	handshakeBytes int
 
-	// These are set only if the peer dialed.
-	acceptedAt time.Time
-	pending    *quota.Share // while the handshake is not complete
+	pending *quota.Share // while the handshake is not complete; nil if this node dialed
 }
 
 func (c *conn) Read(p []byte) (int, error) {
@@ -192,5 +187,5 @@ func (g *pendingLimiter) Accept() (net.Conn, error) {
 		c.Close()
 		g.onReject(c.RemoteAddr())
 	}
-	return &conn{Conn: c, acceptedAt: time.Now(), pending: g.pending.Take(c.RemoteAddr().String(), 1, reject)}, nil
+	return &conn{Conn: c, pending: g.pending.Take(c.RemoteAddr().String(), 1, reject)}, nil
 }

@@ -29,7 +29,6 @@ type Mesh struct {
 	listener      net.Listener
 	server        *http.Server
 	dialSlots     dialSlots
-	firstDials    *firstDialHold
 	buffers       sync.Pool                        // write buffers, shared by all links
 	metrics       [len(linkKinds) + 1]*linkMetrics // by LinkKind
 	rejectedConns prometheus.Counter
@@ -56,7 +55,6 @@ func newMesh(c Config, t timeoutConfig) (*Mesh, error) {
 	m.pacing = pacing.Factor(len(c.Peers))
 	m.timeouts.handshakeTimeout *= time.Duration(m.pacing)
 	m.dialSlots = newDialSlots(m.timeouts.handshakeTimeout)
-	m.firstDials = newFirstDialHold(m.timeouts.handshakeTimeout)
 
 	m.ctx, m.cancel = context.WithCancel(context.Background())
 	if err := m.applyConfig(); err != nil {
