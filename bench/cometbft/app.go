@@ -184,10 +184,3 @@ func (a *app) Commit(context.Context, *abci.CommitRequest) (*abci.CommitResponse
 }
 
 func (a *app) close() error { return a.data.Close() }
-
-func (a *app) appliedRecords() uint64 {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-
-	return a.applied
-}

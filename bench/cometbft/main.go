@@ -26,7 +26,6 @@ import (
 	"github.com/cometbft/cometbft/p2p"
 	"github.com/cometbft/cometbft/proxy"
 
-	"github.com/posnet/posnet/internal/basics/heapfloor"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc"
@@ -83,7 +82,6 @@ func run(ctx context.Context, genesisFile, configFile, keysFile string) error {
 	if err := n.Start(); err != nil {
 		return errors.Join(err, a.close())
 	}
-	go heapfloor.Run(ctx, a.appliedRecords) // as in posnet's programs
 	err = rpc.New(newBackend(c.Name, g, n, a), rpc.Options{}).Serve(ctx, l)
 	err = errors.Join(err, n.Stop())
 	n.Wait()

@@ -17,7 +17,6 @@ import (
 	"syscall"
 
 	"github.com/posnet/posnet/devnet/state"
-	"github.com/posnet/posnet/internal/basics/heapfloor"
 	"github.com/posnet/posnet/internal/basics/oserror"
 	"github.com/posnet/posnet/node"
 )
@@ -131,7 +130,6 @@ func (h *nodeHost) runNode(ctx context.Context) (exitCode int, err error) {
 		cancel()
 	}()
 
-	go heapfloor.Run(ctx, n.Backend().CommittedRecords)
 	return exitFailed, n.Wait(ctx)
 }
 

@@ -9,7 +9,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/posnet/posnet/internal/basics/heapfloor"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/node"
 )
@@ -67,6 +66,5 @@ func run(ctx context.Context, files node.Files, version string) error {
 		return err
 	}
 
-	go heapfloor.Run(ctx, n.Backend().CommittedRecords)
 	return n.Wait(ctx)
 }
