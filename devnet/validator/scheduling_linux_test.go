@@ -23,7 +23,7 @@ func TestNodesThatShareCoresGetTimerSlack(t *testing.T) {
 		{nodes: 4, cores: 4}:  string(bytes.TrimSpace(inherited)),
 		{nodes: 4, cores: 2}:  "1000000",
 		{nodes: 16, cores: 2}: "4000000",
-		{nodes: 50, cores: 2}: "12500000",
+		{nodes: 50, cores: 2}: "4000000",
 	} {
 		var out strings.Builder
 		cmd := exec.CommandContext(t.Context(), "cat", file)

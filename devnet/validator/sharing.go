@@ -18,6 +18,9 @@ const crowdedNodesPerCore = 8
 // so that the monitors of one core together wake up at most once in this time. Blocks slow down more than that.
 const timerSlackPerNode = 500 * time.Microsecond
 
+// maxTimerSlack limits how late a timer may be. More slack saves no further processor time.
+const maxTimerSlack = 4 * time.Millisecond
+
 // scheduling is how the kernel runs the processes of a network.
 type scheduling struct {
 	timerSlack time.Duration
@@ -60,6 +63,6 @@ func (s hostShare) scheduling() (tuning scheduling, isNeeded bool) {
 		return scheduling{}, false
 	}
 
-	slack := timerSlackPerNode * time.Duration(s.nodes) / time.Duration(s.cores)
+	slack := min(timerSlackPerNode*time.Duration(s.nodes)/time.Duration(s.cores), maxTimerSlack)
 	return scheduling{timerSlack: slack, isBatch: s.nodes >= crowdedNodesPerCore*s.cores}, true
 }
