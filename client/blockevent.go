@@ -61,16 +61,14 @@ func cutItems(text []byte) (before, list, after []byte, ok bool) {
 		return nil, nil, nil, false
 	}
 
-	lists := 0
 	block := bytes.TrimSuffix(bytes.TrimSpace(members), []byte("}"))
 	err := jsonscan.Object(block, func(name, value []byte) error {
-		if bytes.EqualFold(name, []byte(itemsName)) { // as encoding/json matches names
+		if bytes.EqualFold(name, []byte(itemsName)) { // as in encoding/json, where the last such member counts
 			list = value
-			lists++
 		}
 		return nil
 	})
-	if err != nil || lists != 1 {
+	if err != nil || list == nil {
 		return nil, nil, nil, false
 	}
 

@@ -42,6 +42,7 @@ func blockFrames(t testing.TB) (frames []string) {
 func confusingFrames(frame string) (frames []string) {
 	const deepestValue = 10_000 - 4 // within the event, the block, the list and the item
 	nested := func(depth int) string { return strings.Repeat("[", depth) + strings.Repeat("]", depth) }
+	list := frame[strings.Index(frame, "[") : strings.LastIndex(frame, "]")+1]
 
 	for _, edit := range [][2]string{
 		{`"name":`, `"items":[],"name":`},
@@ -49,7 +50,7 @@ func confusingFrames(frame string) (frames []string) {
 		{`"name":`, `"itemſ":[],"name":`},
 		{`"name":`, `"\u0069tems":[],"name":`},
 		{`"index":`, `"ITEMS":[7],"index":`},
-		{`"index":`, `"other":{"items":[]},"index":`},
+		{`"index":`, `"other":{"items":` + list + `},"index":`},
 		{`"index":`, `"other\"items":[],"index":`},
 		{`"items":`, `"Items":`},
 		{`"items":`, `"items": `},
