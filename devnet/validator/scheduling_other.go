@@ -2,5 +2,7 @@
 
 package validator
 
-// apply only calls start: the settings exist on Linux.
-func (scheduling) apply(start func() error) error { return start() }
+import "time"
+
+// withTimerSlack only calls start: the setting exists on Linux.
+func withTimerSlack(_ time.Duration, start func() error) error { return start() }

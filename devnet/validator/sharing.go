@@ -10,9 +10,6 @@ import (
 	"github.com/posnet/posnet/node/config"
 )
 
-// crowdedNodesPerCore is where batch scheduling begins. With fewer nodes, its delays would slow down blocks.
-const crowdedNodesPerCore = 8
-
 // A timer may be late by its slack. Without any, the monitor thread of each Go runtime wakes up every 70 µs, which
 // takes a tenth of the processor time with four nodes, and a sixth with fifty. The slack grows with the nodes per core,
 // so that the monitors of one core together wake up at most once in this time. Blocks slow down more than that.
@@ -20,12 +17,6 @@ const timerSlackPerNode = 500 * time.Microsecond
 
 // maxTimerSlack limits how late a timer may be. More slack saves no further processor time.
 const maxTimerSlack = 4 * time.Millisecond
-
-// scheduling is how the kernel runs the processes of a network.
-type scheduling struct {
-	timerSlack time.Duration
-	isBatch    bool // it switches less often between them
-}
 
 // hostShare describes how the nodes of a network share this host.
 type hostShare struct{ nodes, cores int }
@@ -46,23 +37,15 @@ func shareOf(dir string) hostShare {
 
 // start adapts the command of a node to its share, and calls the function that starts it.
 func (s hostShare) start(cmd *exec.Cmd, start func() error) error {
+	if s.nodes <= s.cores {
+		return start()
+	}
+
 	// A second thread would find no core, and only look for work.
-	if s.nodes > s.cores && os.Getenv("GOMAXPROCS") == "" {
+	if os.Getenv("GOMAXPROCS") == "" {
 		cmd.Env = append(cmd.Environ(), "GOMAXPROCS=1")
 	}
 
-	if tuning, isNeeded := s.scheduling(); isNeeded {
-		return tuning.apply(start)
-	}
-	return start()
-}
-
-// scheduling returns false if each node can have a core of its own.
-func (s hostShare) scheduling() (tuning scheduling, isNeeded bool) {
-	if s.nodes <= s.cores {
-		return scheduling{}, false
-	}
-
-	slack := min(timerSlackPerNode*time.Duration(s.nodes)/time.Duration(s.cores), maxTimerSlack)
-	return scheduling{timerSlack: slack, isBatch: s.nodes >= crowdedNodesPerCore*s.cores}, true
+	slack := timerSlackPerNode * time.Duration(s.nodes) / time.Duration(s.cores)
+	return withTimerSlack(min(slack, maxTimerSlack), start)
 }
