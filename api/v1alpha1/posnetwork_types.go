@@ -326,7 +326,7 @@ type Consensus struct {
 	MinBlockInterval *metav1.Duration `json:"minBlockInterval,omitempty"`
 
 	// proposeTimeout is how long validators wait for the proposal in round 0; 10ms to 10m. It
-	// increases with each round.
+	// increases after each round in which a timeout expired.
 	// +optional
 	// +kubebuilder:default="3s"
 	// +kubebuilder:validation:Type=string

@@ -360,8 +360,8 @@ spec:
                   proposeTimeout:
                     default: 3s
                     description: proposeTimeout is how long validators wait for the
-                      proposal in round 0; 10ms to 10m. It increases with each round.
-                      The default is 3s.
+                      proposal in round 0; 10ms to 10m. It increases after each round
+                      in which a timeout expired. The default is 3s.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
