@@ -15,10 +15,10 @@ func TestBuiltIn(t *testing.T) {
 	suitetest.FullOnly(t, "the built-in faults take 40 seconds")
 
 	const (
-		passed = `^app\.exe passed\. The network was healthy\.\n  \| PASS\n\n.*\n  Held +- +command .*; met the faults of "halt"`
+		passed = `^app\.exe passed\. The network passed its checks\.\n  \| PASS\n\n.*\n  Held +- +command .*; met the faults of "halt"`
 
 		// The first halt has waited for the application, because it has met the first invoice.
-		paidTwice = `^app\.exe failed with exit code 1\. The network was healthy\.\n(  \|.*\n)*  \|.* the shop got .*\n(.*\n)*` +
+		paidTwice = `^app\.exe failed with exit code 1\. The network passed its checks\.\n(  \|.*\n)*  \|.* the shop got .*\n(.*\n)*` +
 			`  dev0 sent the same payment \d+ times \(50 tokens to dev1 with the data "<b>invoice 0"\): ` +
 			`.*\d during "halt"[,\n](.*\n)*` +
 			`replay: posnet test --command-timeout 2m0s -- \S*app\.exe'? -test\.run=TestInvoices -test\.count=1$`

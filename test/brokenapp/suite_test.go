@@ -100,6 +100,6 @@ func (r testRun) expect(t *testing.T, code int, want string) {
 }
 
 var (
-	endOfSteps  = regexp.MustCompile(`^  (waiting for the command|round 2)`)
+	endOfSteps  = regexp.MustCompile(`^  (waiting for the command|run 2)`)
 	resultLines = regexp.MustCompile(`(?m)^(Passed|Failed|Error|cause):.*`)
 )

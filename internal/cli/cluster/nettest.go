@@ -45,7 +45,7 @@ runs only once. To repeat it, change its name or delete it first.
 ` + test.CommandHelp + `
 
 COMMAND runs on this host, and reaches the nodes through forwarded ports. With
---repeat, the test is deleted and created again for each round.
+--repeat, the test is deleted and created again for each run.
 
 The exit code is 0 if all tests passed, 1 if one failed, and 3 if one could not
 run.

@@ -272,7 +272,7 @@ func (c *CommandCheck) NextRound() bool {
 	c.earlierSteps = append(c.earlierSteps, status.Steps...)
 	c.record.AddRound(status)
 	*status = v1alpha1.PosTestStatus{}
-	c.progress.Print("  round %d", c.round)
+	c.progress.Print("  run %d", c.round)
 	return true
 }
 
@@ -379,16 +379,16 @@ func (c *CommandCheck) notes() (notes []string) {
 
 	switch {
 	case len(steps) > 0 && slices.ContainsFunc(c.earlierSteps, isEarlier):
-		notes = append(notes, fmt.Sprintf("the test ran %d rounds, and the last had no step yet: "+
-			"the checks are those of the round before", c.round))
+		notes = append(notes, fmt.Sprintf("the test ran %d times, and the last run had no step yet: "+
+			"the checks are those of the run before", c.round))
 	case c.round > 1:
-		notes = append(notes, fmt.Sprintf("the test ran %d rounds, and the checks are those of the last", c.round))
+		notes = append(notes, fmt.Sprintf("the test ran %d times, and the checks are those of the last run", c.round))
 	case c.flags.Repeat && !c.flags.isBuiltIn:
-		notes = append(notes, "the test ran 1 round")
+		notes = append(notes, "the test ran once")
 	}
 
 	if c.round > 1 && c.run.Driver == testreport.Cluster {
-		notes = append(notes, "nothing was checked between the rounds")
+		notes = append(notes, "nothing was checked between the runs")
 	}
 	if c.run.Test.Status.Verdict == v1alpha1.VerdictPassed && !c.isOutlasted() {
 		notes = append(notes, "the checks of the network did not wait for the command, and can have missed its last "+

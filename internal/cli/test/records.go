@@ -171,7 +171,7 @@ func (r *recordReader) stepAt(at time.Time) string {
 	}
 
 	if round > 1 {
-		return fmt.Sprintf("%q of round %d", name, round)
+		return fmt.Sprintf("%q of run %d", name, round)
 	}
 	return fmt.Sprintf("%q", name)
 }

@@ -35,7 +35,7 @@ type Command struct {
 
 // networkSentences describe the verdicts of a network.
 var networkSentences = map[v1alpha1.Verdict]string{
-	v1alpha1.VerdictPassed: "The network was healthy.",
+	v1alpha1.VerdictPassed: "The network passed its checks.",
 	v1alpha1.VerdictFailed: "A check of the network failed.",
 	v1alpha1.VerdictError:  "The checks of the network did not finish.",
 }
