@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
@@ -316,6 +317,12 @@ func (l *meteredLink) serve(from net.Conn, target string) {
 // spend waits for the budget. Small messages need none, so that the link stays up.
 func (l *meteredLink) spend(bytes int) {
 	const maxSmallBytes = 1 << 10
+
+	// On a busy host, a comparison can outlast the timeouts of the link. The node would then lose its only peer, and
+	// rightly call its missing blocks pruned. So a long stall lets a whole response pass.
+	const maxStall, responseBytes = 1500 * time.Millisecond, 8 * portionBytes
+	relief := time.AfterFunc(maxStall, func() { l.pass(responseBytes) })
+	defer relief.Stop()
 
 	l.mu.Lock()
 	defer l.mu.Unlock()
