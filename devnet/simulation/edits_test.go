@@ -94,6 +94,20 @@ func TestMixedIntervals(t *testing.T) {
 	}
 }
 
+// TestMixedTimeouts restarts validators whose votes are all needed. If that splits their prevotes, those with the old
+// timeout precommit long before the others.
+func TestMixedTimeouts(t *testing.T) {
+	t.Parallel()
+
+	c := edittest.Sample(t, "consensus.proposeTimeout=5m/degraded/plain")[0]
+	first := suitetest.Seed(t)
+	for seed := range suitetest.ByTier[uint64](t, 60, 300) {
+		t.Run(strconv.FormatUint(first+seed, 10), func(t *testing.T) {
+			newEditor(t, c, first+seed).editAndRevert()
+		})
+	}
+}
+
 // editor is a user who edits a simulated network.
 type editor struct {
 	*network

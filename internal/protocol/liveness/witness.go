@@ -28,6 +28,8 @@ const (
 	// maxIntervalSeconds is the longest minimum block interval that a manifest can have. No longer wait is excused.
 	// If more than two thirds of the stake never begin a height, they count as silent only after this time.
 	maxIntervalSeconds = 3600
+	// maxVoteTimeoutSeconds is the longest timeout for prevotes that a manifest can have. No longer wait is excused.
+	maxVoteTimeoutSeconds = 200
 )
 
 // Sample is what a node sees, once per second.
@@ -39,6 +41,7 @@ type Sample struct {
 	IsIdle         bool // no block is in progress
 	AwaitsInterval bool // the next block waits for the minimum interval
 	AwaitsVotes    bool // the node has waited for the same votes since the last sample
+	RejectsRound   bool // it has precommitted nil, which a validator with a longer timeout does later
 	HasFaults      bool // ordered faults may keep votes away
 }
 
@@ -148,6 +151,7 @@ func (w *Witness) observeVotes(v Sighting) {
 	isNewVote := v.VoteHeight > r.oldVoteHeight
 	r.oldVoteHeight = max(r.oldVoteHeight, v.VoteHeight)
 	hasMissedBlocks := r.age > 2 && w.headBefore(1) > w.headBefore(2) && r.oldVoteHeight <= w.headBefore(2)
+	mayAwaitTimeout := w.last.RejectsRound && w.headAge <= maxVoteTimeoutSeconds
 
 	switch {
 	case isNewVote, w.last.AwaitsVotes && v.HasAnswered:
@@ -156,7 +160,7 @@ func (w *Witness) observeVotes(v Sighting) {
 	case v.IsSuspended, r.isBehind, hasMissedBlocks && w.excusesBlocks(r):
 		r.misses = 0
 		r.chances = 0
-	case hasMissedBlocks, w.awaits(v):
+	case hasMissedBlocks, w.awaits(v) && !mayAwaitTimeout:
 		r.misses++
 		r.usualIdle, r.idle = r.idle, 0
 		if r.lag <= usualLagSeconds {

@@ -47,6 +47,7 @@ func (v *Voters) Sample() {
 		IsIdle:         now.Step == consensus.StepIdle,
 		AwaitsInterval: now.Step == consensus.StepBlockInterval,
 		AwaitsVotes:    isUnchanged && (now.Step == consensus.StepPrevote || now.Step == consensus.StepPrecommit),
+		RejectsRound:   now.Step == consensus.StepPrecommit && now.LockedRound != int64(now.Round),
 		HasFaults:      v.HasFaults != nil && v.HasFaults(),
 	}
 
