@@ -105,6 +105,7 @@ func (u *user) unlockKeys() {
 	for i := range w.cluster.members {
 		if m := &w.cluster.members[i]; m.lockHost.isLost() {
 			u.unlockKey(i)
+			u.lastEdit = w.now
 			m.pod.isRunning = false
 			w.fleet.orphans[i] = orphan{}
 		}
