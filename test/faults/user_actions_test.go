@@ -90,6 +90,7 @@ var exemptCommands = map[string]string{
 	"block":      onlyReads,
 	"completion": noNetwork, "help": noNetwork, "init": noNetwork, "key": noNetwork, "manual": noNetwork, "version": noNetwork,
 	"fork": ownNetwork, "test": ownNetwork,
+	"node":      "it runs one node by hand, outside a local network",
 	"lab init":  noNetwork,
 	"lab check": "it needs the builder rule of the lab; test/lab runs it",
 }
