@@ -41,7 +41,6 @@ type Sample struct {
 	IsIdle         bool // no block is in progress
 	AwaitsInterval bool // the next block waits for the minimum interval
 	AwaitsVotes    bool // the node has waited for the same votes since the last sample
-	RejectsRound   bool // it has precommitted nil, which a validator with a longer timeout does later
 	HasFaults      bool // ordered faults may keep votes away
 }
 
@@ -56,6 +55,7 @@ type Sighting struct {
 	HasAnswered bool   // with Sample.AwaitsVotes: its vote has arrived
 
 	MayAwaitInterval bool // its minimum block interval may be longer than that of this node, so that no vote is due
+	MayAwaitTimeout  bool // it has prevoted, and this node has precommitted nil, perhaps after a shorter timeout
 }
 
 // Witness decides which of the validators that are connected to one node do not count. The zero value is ready for use.
@@ -79,6 +79,8 @@ type record struct {
 	chances       int // the misses in which it had caught up
 	idle          int // seconds without a block since the last miss
 	usualIdle     int // the same before the last miss
+
+	timeoutWait int // seconds in a row in which it may have waited for its timeout
 }
 
 // Reconnect forgets the past of a validator, which may now run another program.
@@ -151,7 +153,12 @@ func (w *Witness) observeVotes(v Sighting) {
 	isNewVote := v.VoteHeight > r.oldVoteHeight
 	r.oldVoteHeight = max(r.oldVoteHeight, v.VoteHeight)
 	hasMissedBlocks := r.age > 2 && w.headBefore(1) > w.headBefore(2) && r.oldVoteHeight <= w.headBefore(2)
-	mayAwaitTimeout := w.last.RejectsRound && w.headAge <= maxVoteTimeoutSeconds
+
+	r.timeoutWait++
+	if !v.MayAwaitTimeout {
+		r.timeoutWait = 0
+	}
+	mayAwaitTimeout := v.MayAwaitTimeout && r.timeoutWait <= maxVoteTimeoutSeconds
 
 	switch {
 	case isNewVote, w.last.AwaitsVotes && v.HasAnswered:

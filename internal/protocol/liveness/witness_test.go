@@ -116,7 +116,6 @@ func idle(s *Sample, _, _ *Sighting)     { s.IsIdle = true }
 func interval(s *Sample, _, _ *Sighting) { s.AwaitsInterval = true }
 func waiting(s *Sample, _, _ *Sighting)  { s.AwaitsVotes = true }
 func faulty(s *Sample, _, _ *Sighting)   { s.HasFaults = true }
-func rejects(s *Sample, _, _ *Sighting)  { s.RejectsRound = true }
 func block(s *Sample, _, _ *Sighting)    { s.Head++ }
 
 func blocks(n uint64) activity { return func(s *Sample, _, _ *Sighting) { s.Head += n } }
@@ -125,6 +124,7 @@ func lags(n uint64) activity   { return func(s *Sample, b, _ *Sighting) { b.Heig
 func fetches(s *Sample, b, _ *Sighting)      { b.Height = s.Head }
 func votes(s *Sample, b, _ *Sighting)        { b.VoteHeight = s.Head }
 func answers(_ *Sample, b, _ *Sighting)      { b.HasAnswered = true }
+func prevoted(_ *Sample, b, _ *Sighting)     { b.MayAwaitTimeout = true }
 func suspended(_ *Sample, b, _ *Sighting)    { b.IsSuspended = true }
 func disconnected(_ *Sample, b, _ *Sighting) { b.IsConnected = false }
 func replaced(_ *Sample, b, _ *Sighting)     { b.Name = "d" }
@@ -228,7 +228,8 @@ func TestValidatorIsSilent(t *testing.T) {
 			after(8, "silent 8", waiting), after(1, "silent 8", answers), after(1, "", waiting, answers),
 		},
 		"after split prevotes, only once the longest timeout has passed": {
-			after(1, "", block, fetches, votes), after(207, "", waiting, rejects), after(1, "silent 8", waiting, rejects),
+			after(300, "", idle), after(199, "", waiting, prevoted), after(1, "", waiting, answers),
+			after(207, "", waiting, prevoted), after(1, "silent 8", waiting, prevoted),
 		},
 		"not if a disconnection prevents a quorum": {after(20, "", waiting, otherDisconnected)},
 		"not if a suspension prevents a quorum":    {after(20, "", waiting, otherSuspended)},
@@ -278,7 +279,7 @@ func TestFirstVoteIsDue(t *testing.T) {
 		"for three seconds after a block":     {after(1, due, block, fetches), after(2, due, idle), after(1, "", idle)},
 		"during the block interval":           {after(1, due, interval), after(1, "", idle)},
 		"while a round waits for it":          {after(1, due, waiting), after(1, "", waiting, otherDisconnected)},
-		"also if it may await its timeout":    {after(1, due, waiting, rejects)},
+		"also if it may await its timeout":    {after(1, due, waiting, prevoted)},
 		"also if it is suspended":             {after(1, due, waiting, suspended)},
 		"under a fault, only if it is needed": {after(5, "", block, fetches, faulty), after(1, due, waiting, faulty)},
 		"until it arrives": {

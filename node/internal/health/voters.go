@@ -47,22 +47,28 @@ func (v *Voters) Sample() {
 		IsIdle:         now.Step == consensus.StepIdle,
 		AwaitsInterval: now.Step == consensus.StepBlockInterval,
 		AwaitsVotes:    isUnchanged && (now.Step == consensus.StepPrevote || now.Step == consensus.StepPrecommit),
-		RejectsRound:   now.Step == consensus.StepPrecommit && now.LockedRound != int64(now.Round),
 		HasFaults:      v.HasFaults != nil && v.HasFaults(),
+	}
+
+	var mayAwaitTimeout consensus.Bitmap
+	if hasPrecommittedNil := now.Step == consensus.StepPrecommit && now.LockedRound != int64(now.Round); hasPrecommittedNil {
+		mayAwaitTimeout = v.Core.RoundStatus().Prevotes
 	}
 
 	v.mu.Lock()
 	defer v.mu.Unlock()
 
 	v.names = make(map[types.PublicKey]string, validators.Len())
-	for _, validator := range validators.List() {
+	for i, validator := range validators.List() {
 		if validator.Key == v.Self {
 			s.OwnStake = validator.Stake
 			continue
 		}
 
 		v.names[validator.Key] = validator.Name
-		s.Validators = append(s.Validators, v.sight(validator))
+		sighting := v.sight(validator)
+		sighting.MayAwaitTimeout = mayAwaitTimeout.Has(i)
+		s.Validators = append(s.Validators, sighting)
 	}
 	v.witness.Observe(s)
 }
