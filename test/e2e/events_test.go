@@ -4,6 +4,7 @@ package e2e
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -12,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// checkWarnings checks that each Warning of the network since a time has one of the allowed reasons.
+// checkWarnings checks that each Warning of the network since a time is allowed, by its reason or the beginning of its note.
 func (n *network) checkWarnings(t *testing.T, since time.Time, allowed ...string) {
 	t.Helper()
 
@@ -25,7 +26,9 @@ func (n *network) checkWarnings(t *testing.T, since time.Time, allowed ...string
 		if e.Series != nil {
 			last = e.Series.LastObservedTime
 		}
-		if last.After(since) && !slices.Contains(allowed, e.Reason) {
+
+		isAllowed := func(beginning string) bool { return e.Reason == beginning || strings.HasPrefix(e.Note, beginning) }
+		if last.After(since) && !slices.ContainsFunc(allowed, isAllowed) {
 			t.Errorf("%s has the Warning %s at %s: %s", n.key.Name, e.Reason, last.Format(time.TimeOnly), e.Note)
 		}
 	}

@@ -121,7 +121,7 @@ func (u *clusterUpgrade) check(t *testing.T, replaceWorkers func(*testing.T)) {
 		n.checkUpgrade(t)
 	}
 	u.staking.checkUnpunished(t)
-	u.checkWarnings(t)
+	u.checkWarnings(t, "the network may lose the events of") // backfill restores only the blocks
 }
 
 // replaceOneByOne adds each new worker after an old one is gone. The first drain begins just as a rollout restarts
