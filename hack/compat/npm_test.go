@@ -115,7 +115,7 @@ func TestNPMTypes(t *testing.T) {
 	npm := startNPMReader(t)
 
 	npm.checkChanges(t, assets+"client.d.ts", map[string]change{
-		"new type":          {"export type Op ", "export interface Extra { a: 1 }\nexport type Op ", ""},
+		"new type":          {"export type Address ", "export interface Extra { a: 1 }\nexport type Address ", ""},
 		"new member":        {"signer?: string;", "signer?: string; memo?: string;", ""},
 		"new parameter":     {"devKey(name: string", "devKey(name: string, strict?: boolean", ""},
 		"new overload":      {"  close(): void;", "  close(): void; close(reason: string): void;", ""},
@@ -153,7 +153,7 @@ func TestNPMUnreadable(t *testing.T) {
 		"types not packed": {npmContents, `"node/web/client/messages.d.ts",`, "", "neither copies nor bundles messages.d.ts"},
 		"missing entry":    {npmContents, "client/client.js", "client/absent.js", "absent.js is not a module"},
 		"missing export":   {assets + "network.js", "export class Network", "class Network", "does not export Network"},
-		"enum":             {assets + "client.d.ts", "export type Op ", "export enum E { A }\nexport type Op ", "enum E"},
+		"enum":             {assets + "client.d.ts", "export type Address ", "export enum E { A }\nexport type Address ", "enum E"},
 		"open bracket":     {assets + "client.d.ts", "Promise<Balance>", "Promise<Balance", "'>' expected"},
 	} {
 		t.Run(name, func(t *testing.T) {
