@@ -185,6 +185,7 @@ func (b *browser) releaseWindow(p *tab, window string) {
 	}
 
 	p.call("Page.navigate", map[string]any{"url": "about:blank"}, nil)
+	p.call("Input.dispatchMouseEvent", map[string]any{"type": "mouseMoved", "x": 0, "y": 0}, nil) // or it could pause the next strip
 	p.call("Runtime.discardConsoleEntries", nil, nil)
 	p.call("Log.clear", nil, nil)
 	p.ws.Close()
