@@ -128,3 +128,37 @@ func TestLocateSkipsUnrelatedDirectories(t *testing.T) {
 		})
 	}
 }
+
+func TestFindManifest(t *testing.T) {
+	project := level{isProject: true, hasManifest: true}
+
+	for name, tt := range map[string]struct {
+		path []level
+		want bool
+	}{
+		"in a parent":                  {[]level{{}, {}, project}, true},
+		"in a shared working dir":      {[]level{{isProject: true, hasManifest: true, isShared: true}}, true},
+		"of an outer project":          {[]level{{}, {isProject: true}, project}, false},
+		"in the home directory":        {[]level{{}, {isProject: true, hasManifest: true, isShared: true}}, false},
+		"above another user's":         {[]level{{}, {isForeign: true}, project}, false},
+		"above a shared one, like tmp": {[]level{{}, {isShared: true}, project}, false},
+	} {
+		if _, got := findManifest(tt.path); got != tt.want {
+			t.Errorf("%s: found %v", name, got)
+		}
+	}
+}
+
+func TestDirectoryOfOneNetwork(t *testing.T) {
+	scope := Scope{Dir: DefaultDir, Origin: FromFlag, only: "dev"}
+
+	for name, isAllowed := range map[string]bool{"": true, "dev": true, "other": false} {
+		got, err := scope.Narrow(name)
+		if isAllowed != (err == nil) || (isAllowed && got != "dev") {
+			t.Errorf("%q: got %q, %v", name, got, err)
+		}
+	}
+	if scope.Hides("dev") || !scope.Hides("other") {
+		t.Errorf("hides its network: %v, and another: %v", scope.Hides("dev"), scope.Hides("other"))
+	}
+}

@@ -236,3 +236,14 @@ func TestTrial(t *testing.T) {
 		}
 	}
 }
+
+func TestQuotaAfterOneWithAScope(t *testing.T) {
+	quotas := []corev1.ResourceQuota{
+		*parse[corev1.ResourceQuota](t, "spec: {scopes: [Terminating]}"),
+		*parse[corev1.ResourceQuota](t, "status: {hard: {pods: 0}}"),
+	}
+
+	if err := preflight.CheckQuotas(quotas, preflight.Chain{}, newChain(t, "2Gi", "")); reasonOf(err) != conditions.ReasonQuotaExceeded {
+		t.Errorf("got %v", err)
+	}
+}

@@ -40,3 +40,11 @@ func TestClassify(t *testing.T) {
 		}
 	}
 }
+
+func TestRequestedUsage(t *testing.T) {
+	got := requestedUsage("exceeded quota: small, requested: limits.memory=512Mi,pods=many, used: limits.memory=1Gi")
+
+	if memory := got["limits.memory"]; len(got) != 1 || memory.Value() != 512<<20 {
+		t.Errorf("got %v", got)
+	}
+}

@@ -141,3 +141,23 @@ func TestSizeOfATest(t *testing.T) {
 		t.Error("a test with a huge name is accepted")
 	}
 }
+
+func TestBaseline(t *testing.T) {
+	large := newSpec(100, v1alpha1.NodeTemplate{Affinity: hostAffinity(3000)})
+	recorded := &v1alpha1.AcceptedSpec{MemoryBytes: 1}
+
+	for name, tt := range map[string]struct {
+		status     v1alpha1.PosNetworkStatus
+		isAccepted bool
+	}{
+		"a new network":                {v1alpha1.PosNetworkStatus{}, false},
+		"one of an earlier release":    {v1alpha1.PosNetworkStatus{ObservedGeneration: 1}, true},
+		"one that was smaller earlier": {v1alpha1.PosNetworkStatus{ObservedGeneration: 1, Accepted: recorded}, false},
+	} {
+		baseline := speclimits.Baseline(&v1alpha1.PosNetwork{Spec: *large, Status: tt.status})
+
+		if refused := refusedFields(large, baseline); (refused == "") != tt.isAccepted {
+			t.Errorf("%s: refused %q", name, refused)
+		}
+	}
+}

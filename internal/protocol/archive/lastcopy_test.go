@@ -227,3 +227,29 @@ func TestBackfillOf(t *testing.T) {
 		}
 	}
 }
+
+func TestFetcherHasTheBestProspectAndThenTheLeastToFetch(t *testing.T) {
+	named := func(name string, h archive.Holder) archive.Holder {
+		h.Name = name
+		return h
+	}
+	near := named("near", from(5501, archive.Active))
+	far := named("far", from(5901, archive.Active))
+	idle := named("idle", from(5501, archive.Idle))
+
+	for _, tt := range []struct {
+		peers holders
+		want  string
+	}{
+		{holders{near, far}, "near"},
+		{holders{far, near}, "near"},
+		{holders{near, named("equal", near)}, "near"},
+		{holders{idle, far}, "far"},
+		{holders{far, idle}, "far"},
+	} {
+		gap, _ := archive.PlanDeletion(deletion(from(1, archive.Idle), tt.peers...)).Awaited()
+		if gap.Fetcher != tt.want {
+			t.Errorf("of %s and %s, the fetcher is %q", tt.peers[0].Name, tt.peers[1].Name, gap.Fetcher)
+		}
+	}
+}
