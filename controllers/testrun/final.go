@@ -110,7 +110,11 @@ func (f finalCheck) observeRecovery() {
 	for _, name := range names {
 		issue = cmp.Or(issue, f.findNodeIssue(name))
 	}
-	issue = cmp.Or(issue, f.findJailIssue())
+	if issue == "" {
+		issue = f.findJailIssue()
+	} else if len(f.nodesIn(v1alpha1.ValidatorJailed)) > 0 {
+		issue += "; " + f.findJailIssue() // a brief lag at the last poll must not hide it
+	}
 
 	evidence := fmt.Sprintf("%d of %d nodes are online and have caught up", len(names), len(names))
 	evidence += "; " + voteWatch(f).summarize()

@@ -46,6 +46,7 @@ func TestFinalCheckWaitsAMinuteForRecovery(t *testing.T) {
 		{"a rule that may never be true", finalFixture().rule("false"), "Error liveness: the chain may never commit"},
 		{"unknown pools", finalFixture().staking().with(func(f viewFixture) { f.Staking = nil }), "waits: no node has reported"},
 		{"a jailed validator", finalFixture().staking().jailed("dave", 15), "dave has not returned from jail, which it can from height 15"},
+		{"and a node that lags", finalFixture().staking().jailed("dave", 15).behind("bob", 1), "dave has not returned from jail"},
 	}.expectText(t, viewFixture.evaluateFinal)
 }
 
