@@ -1,9 +1,11 @@
 package engine
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/posnet/posnet/node/internal/duties"
+	"github.com/posnet/posnet/node/lottery"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/types"
 )
@@ -25,8 +27,14 @@ func (w *testCluster) firstDrawn() int {
 	view := w.nodes[0].chain.View()
 	defer view.Close()
 
-	_, proposer := view.Head().Next.ProposerAt(0)
-	return w.nodeByKey(proposer).index
+	// The node's own draw belongs to its main loop.
+	next := view.Head().Next
+	draw, err := lottery.NewDraw(next.Seed, next.Height, slices.Clone(next.Draw.Participants()))
+	if err != nil {
+		w.t.Fatal(err)
+	}
+
+	return w.nodeByKey(draw.Participants()[draw.WinnerIndex(0)].Host).index
 }
 
 func TestEagerRuleTakesNoTurnOfOthers(t *testing.T) {
