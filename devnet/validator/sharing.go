@@ -12,7 +12,7 @@ import (
 
 // A timer may be late by its slack. Without any, the monitor thread of each Go runtime wakes up every 70 µs, which
 // takes a tenth of the processor time with four nodes, and a sixth with fifty. The slack grows with the nodes per core,
-// so that the monitors of one core together wake up at most once in this time. Blocks slow down more than that.
+// up to maxTimerSlack. Below that, the monitors of one core together wake up at most once in this time.
 const timerSlackPerNode = 500 * time.Microsecond
 
 // maxTimerSlack limits how late a timer may be. With fifty nodes on two cores, more slack saves only about 2 %.
