@@ -182,6 +182,13 @@ func (u *user) checkChain() {
 	heal(u)
 	u.awaitRest()
 	u.check()
+
+	// After a removal, posnet does not restart the last validator at the cost of its pending records, and says so.
+	isClosed := u.addresses.checkGateway(u.model.hasGuests) != nil
+	if isClosed && strings.Contains(u.shell.peek("posnet logs").stdout, "lose its pending records") {
+		downAndUp(u)
+		u.awaitRest()
+	}
 	u.await("the console and the metrics have their addresses", func(view) error { return u.addresses.checkGateway(u.model.hasGuests) })
 
 	u.payments.check(u.reader.history)
