@@ -18,7 +18,8 @@ func LostEvents(d Deletion) (gaps Verdict) {
 	}
 
 	for _, node := range d.Nodes {
-		if !node.reportsExecution() {
+		// A node that does not respond may have executed all its blocks, unless its last report says otherwise.
+		if node.Status != nil && !node.reportsExecution() {
 			continue
 		}
 

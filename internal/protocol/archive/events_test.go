@@ -32,6 +32,8 @@ func TestLostEvents(t *testing.T) {
 		"one has executed the blocks":        {whole, holders{backfilled, whole}, proceeds},
 		"that one does not respond":          {whole, holders{backfilled, silent}, loses},
 		"the node does not respond":          {silent, holders{backfilled}, loses},
+		"nor has it ever reported":           {archive.Holder{}, holders{backfilled}, loses},
+		"but a peer has executed the blocks": {archive.Holder{}, holders{whole}, proceeds},
 		"it has backfilled the same blocks":  {backfilled, holders{backfilled}, proceeds},
 		"it has backfilled fewer":            {executing(4000, 5401), holders{backfilled}, "lose blocks 5401 to 5500"},
 		"the events are beyond keepBlocks":   {whole, holders{executing(4000, 5001)}, proceeds},
