@@ -166,7 +166,8 @@ func (c *comparison) compare(when phase, op message.Op, args object) {
 	case isFetching && op != message.OpRecord:
 		c.retries++
 	case !c.isException(when, op, args, want, got):
-		c.t.Fatalf("%s %v, in phase %d:\n got %v\nwant %v", op, args, when, got, want)
+		s := c.rebuilt.status()
+		c.t.Fatalf("%s %v, in phase %d with %d peers and %+v:\n got %v\nwant %v", op, args, when, s.Peers, s.Backfill, got, want)
 	}
 }
 

@@ -78,7 +78,11 @@ func (e *Engine) isCatchingUp() bool {
 
 // isConnecting is safe for concurrent use.
 func (e *Engine) isConnecting() bool {
-	isSilent := func(p p2p.PeerInfo) bool { return !e.peers.Get(p.Key).Reported }
+	// The status of a peer can arrive on its first link, before the second is up. A lost link resets Earliest.
+	isSilent := func(p p2p.PeerInfo) bool {
+		peer := e.peers.Get(p.Key)
+		return !peer.Connected || peer.Earliest == 0
+	}
 
 	return e.health.Uptime() < connectingTime && slices.ContainsFunc(e.options.Links.Peers(), isSilent)
 }
