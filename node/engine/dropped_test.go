@@ -69,7 +69,7 @@ func measureLie(t *testing.T, claim func(w *testCluster, height uint64) any) (ef
 			}
 		}
 
-		effect.took = time.Since(start)
+		effect.took = time.Since(start).Truncate(100 * time.Millisecond) // the order of goroutines can add a few hops
 		effect.liarHeight = victim.peers.Get(liar.node.key()).Height
 		effect.blockRequests = victim.links.count(p2p.KindBlocksRequest)
 		effect.roundStatuses = victim.links.count(p2p.KindRoundStatus)
