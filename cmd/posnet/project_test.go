@@ -27,6 +27,33 @@ func TestResetsNameTheCheckpoints(t *testing.T) {
 	}
 }
 
+// The clients of a validator that moves reach another node, or none.
+func TestResetsNameTheValidatorsThatMove(t *testing.T) {
+	t.Parallel()
+
+	const three = `{apiVersion: posnet.dev/v1alpha1, kind: PosNetwork, metadata: {name: own}, spec: {ledger: {blockReward: 1},
+  validators: [{name: alice, stake: 1}, {name: bob, stake: 1}, {name: carol, stake: 1}]}}`
+
+	project := newProject(t)
+	project.write("posnet.yaml", three)
+	project.run(upInBackground)
+
+	if out := project.run("posnet reset 2>&1"); strings.Contains(out, "Warning") {
+		t.Errorf("no validator has moved, but the output is:\n%s", out)
+	}
+
+	// With another reward, the running chain cannot take the edit.
+	project.write("posnet.yaml", strings.NewReplacer("{name: alice, stake: 1}, ", "", "blockReward: 1", "blockReward: 2").Replace(three))
+
+	for _, c := range []struct{ line, moved string }{
+		{"posnet reset", "bob"},
+		{"posnet set --reset --remove bob", "carol"},
+	} {
+		url := project.prints(c.line, "^Warning: .*"+c.moved+` from \S+ to ([\d.:]+)`)
+		project.prints("posnet call status --url "+url, `"name": ?"`+c.moved+`"`)
+	}
+}
+
 func calmTest(network string) string {
 	return fmt.Sprintf("{apiVersion: posnet.dev/v1alpha1, kind: PosTest, metadata: {name: calm}, spec: {network: %s}}", network)
 }

@@ -8,6 +8,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/devnet/internal/stored"
 	"github.com/posnet/posnet/devnet/internal/supervisor"
@@ -41,7 +43,7 @@ type editor struct {
 	*environment
 	source       Source
 	faults       *faultDriver
-	resetNotices atomic.Pointer[[]string] // about the files of the last reset
+	resetNotices atomic.Pointer[[]string] // of the last reset
 }
 
 // reset starts a new chain with the files as they are now, and waits until it is ready. It has the accounts
@@ -72,11 +74,14 @@ func (e *editor) reset(file string) (err error) {
 	if in.Network.Spec.Hibernate {
 		in.Notices = append(in.Notices, "the new chain does not run until spec.hibernate is false")
 	}
-	e.resetNotices.Store(&in.Notices)
 
+	// The command that asked may be the only one that the user sees, so it also gets the notices of the reset itself.
+	reader := e.Journal.FollowNotices()
 	next.Spec = &e.source.WithAllowedHosts(in.Network).Spec
 	next.Snapshots = &in.Snapshots
-	if err := e.resetTo(t, next, what); err != nil {
+	err = e.resetTo(t, next, what)
+	e.resetNotices.Store(ptr.To(slices.Concat(in.Notices, reader.Next())))
+	if err != nil {
 		return err
 	}
 	e.declareRetention(in.Network)
