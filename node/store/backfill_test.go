@@ -97,7 +97,9 @@ func TestBackfilledBlocksAreSyncedAndPruned(t *testing.T) {
 
 	f.pruneBelow(11)
 	f.must(f.Reclaim())
-	if u, err := f.Usage(); err != nil || u.Pruned > 0 || u.Blocks < 10*backfillBlockBytes || u.ShrinksAt <= 11 {
+
+	// Until a compaction, the estimate can count a kept block in both halves of a table that Reclaim has cut.
+	if u, err := f.Usage(); err != nil || u.Pruned >= 2*backfillBlockBytes || u.Blocks < 10*backfillBlockBytes || u.ShrinksAt <= 11 {
 		t.Errorf("the usage is %+v (%v)", u, err)
 	}
 	f.failPower()
