@@ -165,3 +165,43 @@ func TestWipeWaitsForBackfill(t *testing.T) {
 		}
 	}
 }
+
+// The node d has decided the blocks 8 to 11 alone, and the last one has given the others a quorum. They are delayed.
+func TestWipeKeepsTheNewestBlocks(t *testing.T) {
+	for name, tt := range map[string]struct {
+		wiped, others func(second int64) int64 // their heights
+		seconds       int64
+	}{
+		"the others are level":       {func(int64) int64 { return 11 }, func(int64) int64 { return 11 }, 0},
+		"they catch up":              {func(int64) int64 { return 11 }, func(s int64) int64 { return 7 + s }, 4},
+		"they always lag":            {func(s int64) int64 { return 11 + s }, func(s int64) int64 { return 7 + s }, 4},
+		"d is on another chain":      {func(int64) int64 { return 11 }, func(int64) int64 { return 7 }, 60},
+		"the chain has begun afresh": {func(s int64) int64 { return 11 - 10*min(s, 1) }, func(int64) int64 { return 1 }, 1},
+	} {
+		var wipe livefault.Wipe
+
+		for s := int64(0); ; s++ {
+			n := newNetwork(1, 1, 1, 1)
+			n.Spec.Storage.KeepBlocks = new(int64(1000))
+			for i := range n.Status.ValidatorStatuses {
+				n.Status.ValidatorStatuses[i].Height = tt.others(s)
+			}
+			n.Status.Height = tt.wiped(s)
+			n.Status.ValidatorStatuses[3].Height = tt.wiped(s)
+
+			now := start.Add(time.Duration(s) * time.Second)
+			a, err := n.Admit(nil, request("wipe d"), now)
+			if err != nil {
+				t.Fatalf("%s: %v", name, err)
+			}
+
+			waiting, err := wipe.CheckDeletion(a, now)
+			if err != nil || (waiting == "") != (s == tt.seconds) {
+				t.Errorf("%s: got %q, %v after %d s", name, waiting, err, s)
+			}
+			if s == tt.seconds || waiting == "" {
+				break
+			}
+		}
+	}
+}

@@ -59,6 +59,23 @@ func TestGuardKeepsTheLastCopy(t *testing.T) {
 	}
 }
 
+// Dave may have decided his newest blocks alone, before they gave the others a quorum.
+func TestGuardKeepsTheNewestBlocks(t *testing.T) {
+	const lagEnds = 20
+	whole := othersBeginAt(4001, 0, "0.7.0", "Idle")
+	daveIsAhead := editStatus("dave", func(v *v1alpha1.ValidatorStatus) { v.Height++ })
+	othersCatchUp := func(r *replace.Reading) {
+		for i := range r.Network.Status.ValidatorStatuses {
+			r.Network.Status.ValidatorStatuses[i].Height++
+		}
+	}
+
+	o := runGuard(t, dave, all(whole, daveIsAhead, during(lagEnds, 600, othersCatchUp)))
+	if o.err != nil || o.seconds != lagEnds {
+		t.Errorf("got %v after %d s", o.err, o.seconds)
+	}
+}
+
 func TestStepWaitsForTheOlderBlocks(t *testing.T) {
 	whole := othersBeginAt(4001, 0, "0.7.0", "Idle")
 
