@@ -31,6 +31,9 @@ func (g wipeGuard) decide() {
 	verdict := g.watch(archive.PlanDeletion(d))
 	gap, isAwaited := verdict.Awaited()
 
+	head := archive.HeadWatch{Since: s.RequestTime.Time, Height: uint64(s.FromHeight)}
+	lag := head.Update(d, g.Time)
+
 	c := g.check(s.Name, testfault.Wipe)
 	c.Evidence = ""
 	s.LostBlocks = ""
@@ -43,6 +46,9 @@ func (g wipeGuard) decide() {
 	case isAwaited:
 		c.Evidence = gap.DescribeWait()
 		s.ConfirmTime = *g.now() // the time limit of the step's faults begins when the blocks are copied, or have stalled
+	case lag != "":
+		c.Evidence = lag
+		s.ConfirmTime = *g.now()
 	default:
 		s.LostBlocks = slices.Concat(verdict, archive.LostEvents(d)).Describe(archive.Gap.DescribeLoss)
 		s.Backfill = nil

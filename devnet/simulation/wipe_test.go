@@ -58,3 +58,41 @@ func TestWipeNeedsAnotherArchive(t *testing.T) {
 		}
 	}
 }
+
+// Alice decides the blocks alone, up to the one that gives the delayed carol a quorum.
+const handover = `
+apiVersion: posnet.dev/v1alpha1
+kind: PosNetwork
+metadata: {name: handover}
+spec:
+  validators: [{name: alice, stake: 100}, {name: carol, stake: 10}]
+  builder: {when: "true"}
+  consensus: {minBlockInterval: 300ms, proposeTimeout: 400ms}
+---
+apiVersion: posnet.dev/v1alpha1
+kind: PosTest
+metadata: {name: handover}
+spec:
+  network: handover
+  steps:
+    - {name: warm up, until: "height >= 2"}
+    - name: hand over
+      delay: {by: 500ms, validators: [carol]}
+      apply: {validators: [{name: carol, stake: 1000}]}
+      until: "stake.carol == 1000"
+    - {name: wipe, delay: {by: 500ms, validators: [carol]}, wipe: [alice], for: 5s}
+`
+
+func TestWipeAfterAChangeOfStakes(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "test.yaml")
+	if err := os.WriteFile(path, []byte(handover), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	for seed := range uint64(5) {
+		n, test := load(t, path)
+		if verdict, message := simulate(t, n, test, seed); verdict != v1alpha1.VerdictPassed {
+			t.Errorf("seed %d: %s: %s", seed, verdict, message)
+		}
+	}
+}
