@@ -87,6 +87,34 @@ func TestWipeKeepsTheLastCopy(t *testing.T) {
 	}
 }
 
+// The node c has decided the blocks 8 to 11 alone, and the last one has given the others a quorum.
+func TestWipeKeepsTheNewestBlocks(t *testing.T) {
+	simulate(t, func(f *fixture) {
+		start, poll := time.Now(), f.model.watch
+		f.env.nodes.watch = func(ctx context.Context, n watch.Network) *watch.Snapshot {
+			othersHeight := min(11, 7+int64(time.Since(start)/time.Second))
+			if isWiped := strings.Contains(f.model.String(), "wiped [c]"); isWiped && othersHeight < 11 {
+				t.Errorf("c is wiped while the others have %d blocks", othersHeight)
+			}
+
+			s := poll(ctx, n)
+			s.Status.Height = 11
+			for i := range s.Status.ValidatorStatuses {
+				v := &s.Status.ValidatorStatuses[i]
+				v.Height = othersHeight
+				if v.Name == "c" {
+					v.Height = 11
+				}
+			}
+			return s
+		}
+
+		if _, err := f.Faults.Wipe(f.t.Context(), "wipe c", livefault.WipeOptions{}); err != nil {
+			t.Error(err)
+		}
+	})
+}
+
 func TestWipeNamesLostEvents(t *testing.T) {
 	simulate(t, func(f *fixture) {
 		poll := f.model.watch

@@ -16,9 +16,13 @@ type HeadWatch struct {
 }
 
 // Update returns what the deletion waits for; empty: nothing. The wait ends after StallTimeout, which outlasts each delay
-// of a fault: the nodes are then on a chain that their peers do not accept.
+// of a fault: the nodes are then taken to be on a fork, whose blocks no peer accepts.
 func (w *HeadWatch) Update(d Deletion, now time.Time) (waiting string) {
-	height := greatestHeight(d.Nodes)
+	var height uint64
+	for _, node := range d.Nodes {
+		height = max(height, node.stored(d.Head).Last)
+	}
+
 	if w.Since.IsZero() {
 		*w = HeadWatch{Since: now, Height: height}
 	}
