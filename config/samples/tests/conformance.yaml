@@ -90,8 +90,14 @@ spec:
       until: "blocks >= 3 && lag == 0"
       for: 30s
 
-    # dave prevotes a block that cannot become final, because two validators hear nothing. After its restart, dave
-    # hears nothing either. If it has forgotten its vote, it now prevotes nil, and alice has both votes.
+    # dave prevotes a block that gets no quorum, whoever proposes it. Only then does alice hear that vote. After its
+    # restart, dave hears nothing. If it has forgotten its vote, it now prevotes nil, and alice has both votes.
+    - name: dave prevotes without a quorum
+      cut:
+        - {from: [bob, carol, dave], to: [alice]}
+        - {from: [alice, carol, dave], to: [bob]}
+        - {from: [alice, bob, dave], to: [carol]}
+      for: 2s
     - name: dave waits for a quorum
       cut: [{to: [bob, carol]}]
       always: "blocks <= 1"
@@ -113,7 +119,13 @@ spec:
       until: "blocks >= 3 && lag == 0"
       for: 30s
 
-    # Rarely, dave gets no proposal and prevotes nil both times. So the same is tried again.
+    # If the cut comes in the middle of a round, dave can get no proposal, or a quorum. So the same is tried again.
+    - name: dave prevotes again without a quorum
+      cut:
+        - {from: [bob, carol, dave], to: [alice]}
+        - {from: [alice, carol, dave], to: [bob]}
+        - {from: [alice, bob, dave], to: [carol]}
+      for: 2s
     - name: dave waits again
       cut: [{to: [bob, carol]}]
       always: "blocks <= 1"
