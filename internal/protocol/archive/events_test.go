@@ -50,6 +50,15 @@ func TestLostEvents(t *testing.T) {
 	}
 }
 
+func TestNodeWithoutAReportHidesNoLostEventsOfAnother(t *testing.T) {
+	d := deletion(from(4000, archive.Idle), executing(4000, 5501))
+	d.Nodes = append(d.Nodes, executing(4000, 4000))
+
+	if got := decision(archive.LostEvents(d)); got != "lose blocks 5001 to 5500" {
+		t.Errorf("got %q", got)
+	}
+}
+
 // Each last copy of events is named exactly once: as a lost block, or else as lost events.
 func TestLostEventsAgreeWithASearch(t *testing.T) {
 	const head, keepBlocks = 60, 40

@@ -80,6 +80,7 @@ func TestPlanDeletion(t *testing.T) {
 		"their volumes are too small":     {whole, holders{from(5501, full)}, loses},
 		"all prune for space":             {from(5450, full), holders{from(5501, full)}, "proceed"},
 		"but the node holds far more":     {from(5101, full), holders{from(5501, full)}, "lose blocks 5101 to 5500"},
+		"a small gap precedes a large":    {from(5001, full), holders{holding(5010, 5200, full), from(5501, full)}, "lose blocks 5201 to 5500"},
 		"it is the only node":             {whole, nil, "lose blocks 5001 to 6000"},
 
 		"another archive has all":      {asArchive(from(1, idle)), holders{asArchive(from(1, idle))}, "proceed"},
@@ -89,6 +90,30 @@ func TestPlanDeletion(t *testing.T) {
 	} {
 		if got := decision(archive.PlanDeletion(deletion(tt.node, tt.peers...))); got != tt.want {
 			t.Errorf("%s: got %q, want %q", name, got, tt.want)
+		}
+	}
+}
+
+func TestAllBlocksAreProtectedUntilTheChainExceedsKeepBlocks(t *testing.T) {
+	for keepBlocks, want := range map[uint64]uint64{0: 1, 9000: 1, 6000: 1, 5999: 2} {
+		d := deletion(from(1, archive.Idle), from(5501, archive.Active))
+		d.KeepBlocks = keepBlocks
+
+		if gap, _ := archive.PlanDeletion(d).Awaited(); gap.Blocks != (archive.Range{First: want, Last: 5500}) {
+			t.Errorf("with keepBlocks %d, the deletion waits for %v", keepBlocks, gap.Blocks)
+		}
+	}
+}
+
+func TestLossIsNamedOnlyForTheNodeThatHasTheLastCopy(t *testing.T) {
+	d := deletion(from(3000, archive.Idle), from(5501, archive.Unsupported))
+	d.Nodes = append(d.Nodes, from(5501, archive.Idle))
+	d.Nodes[1].Name = "newcomer"
+	gaps := archive.PlanDeletion(d)
+
+	for node, want := range map[string]bool{"node": true, "newcomer": false} {
+		if text, isLossy := gaps.LossWith(node); isLossy != want || (text != "") != want {
+			t.Errorf("the loss with %s: got %v and %q", node, isLossy, text)
 		}
 	}
 }
@@ -162,6 +187,8 @@ func TestWatch(t *testing.T) {
 		"it restarts in a stall":   {1, until(59, stuck(archive.Active), stuck(archive.Idle)), "119 lose blocks 5120 to 5900"},
 		"it misses some polls":     {1, until(10, slow, until(20, none, slow)), "300 proceed"},
 		"it is gone":               {1, until(10, slow, none), "70 lose blocks 5071 to 6070"},
+		"only an old one is left":  {1, until(10, slow, stuck(archive.Unsupported)), "70 lose blocks 5071 to 5900"},
+		"it was old all along":     {1, stuck(archive.Unsupported), "0 lose blocks 5001 to 5900"},
 		"only another one fetches": {1, func(s uint64) holders { return append(slow(s), holding(5801, 6000+s, archive.Active)) }, "300 proceed"},
 	} {
 		var w archive.Watch
