@@ -12,8 +12,12 @@ import (
 	"github.com/posnet/posnet/node/store"
 )
 
-// copiesPerWrite counts the log and the table.
-const copiesPerWrite = 2
+const (
+	// copiesPerWrite counts the log and the table.
+	copiesPerWrite = 2
+	// copiesPerRequest adds the table of the write before, which the store may not have flushed yet.
+	copiesPerRequest = copiesPerWrite + 1
+)
 
 // Space keeps a reserve free on the volume. It prunes in rounds: it deletes some blocks, reclaims their files, and
 // measures again. Its exported methods are safe for concurrent use.
@@ -64,7 +68,7 @@ func (s *Space) Request(size int) bool {
 		return true
 	}
 
-	needed := copiesPerWrite * uint64(size)
+	needed := copiesPerRequest * uint64(size)
 	if !fitsWrite(s.disk.Volume(), s.reserve.Load(), needed) {
 		s.awaited.Store(needed)
 		return false

@@ -213,3 +213,27 @@ func TestWaitingWriteCausesShortage(t *testing.T) {
 		}
 	}
 }
+
+// The store flushes in the background. So the second write can arrive while the first is only in the log, and both logs
+// can last until both tables are written.
+func TestAdmittedWritesFitWhileFlushesLag(t *testing.T) {
+	f, volume := newSpaceFixture(t, 1000, 0)
+	space := f.pruner.Space
+	space.reserve.Store(32 * testUnit) // as on the smallest volume, where the largest block has 16 units
+
+	for free := 0; free <= 100*testUnit; free += testUnit {
+		for first := testUnit; first <= 16*testUnit; first += testUnit {
+			volume.free.Store(uint64(free))
+			if !space.Request(first) {
+				continue
+			}
+
+			volume.free.Store(uint64(free - first))
+			for second := testUnit; second <= 16*testUnit; second += testUnit {
+				if space.Request(second) && 2*(first+second) > free {
+					t.Fatalf("with %d bytes free, writes of %d and %d bytes are admitted", free, first, second)
+				}
+			}
+		}
+	}
+}
