@@ -90,8 +90,8 @@ spec:
       until: "blocks >= 3 && lag == 0"
       for: 30s
 
-    # dave prevotes a block that gets no quorum, whoever proposes it. Only then does alice hear that vote. After its
-    # restart, dave hears nothing. If it has forgotten its vote, it now prevotes nil, and alice has both votes.
+    # dave prevotes a block that gets no quorum, with any proposer. alice receives that vote in the next step. After its
+    # restart, dave receives nothing. If it has forgotten its vote, it now prevotes nil, and alice has both votes.
     - name: dave prevotes without a quorum
       cut:
         - {from: [bob, carol, dave], to: [alice]}
