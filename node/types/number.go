@@ -45,6 +45,14 @@ type Time int64
 // TimeOf converts a time.Time.
 func TimeOf(t time.Time) Time { return Time(t.UnixNano()) }
 
+// RoundUp returns the first whole microsecond that is not before t. Use it for the time of each new record or
+// genesis, whose id depends on every digit: many JSON tools read a number as a float64, which holds microseconds
+// (until the year 2242) but not nanoseconds. Rounding down could make a record older than its genesis.
+func (t Time) RoundUp() Time {
+	const step = Time(time.Microsecond)
+	return t + (step-t%step)%step
+}
+
 // Std converts to a time.Time in UTC.
 func (t Time) Std() time.Time { return time.Unix(0, int64(t)).UTC() }
 

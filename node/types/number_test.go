@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"math/big"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -76,6 +77,23 @@ func TestTimeRoundTrip(t *testing.T) {
 		}
 		if !want.Std().Equal(time.Unix(0, int64(want))) || TimeOf(want.Std()) != want || want.Add(time.Second).Sub(want) != time.Second {
 			t.Fatalf("%d is not %v", want, want.Std())
+		}
+	})
+}
+
+func TestRoundedTimeSurvivesFloat(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		const year2242 = 1 << 33 // seconds
+		exact := Time(rapid.Int64Range(0, (year2242-1)*1e9).Draw(t, "time"))
+
+		rounded := exact.RoundUp()
+		if rounded < exact || rounded.Sub(exact) >= time.Microsecond || rounded.RoundUp() != rounded {
+			t.Fatalf("%v is rounded to %v", exact, rounded)
+		}
+
+		float, err := strconv.ParseFloat(rounded.String(), 64)
+		if got := strconv.FormatFloat(float, 'f', -1, 64); err != nil || got != rounded.String() {
+			t.Fatalf("a float64 turns %v into %s, %v", rounded, got, err)
 		}
 	})
 }
