@@ -8,9 +8,9 @@ import (
 type Storage struct {
 	// size of the volume, at least 64Mi. An increase expands existing volumes, if their storage
 	// class allows it. Volumes never shrink: a decrease applies to new volumes, and to expansions that
-	// have failed.
+	// have failed. A node with a full volume keeps its blocks, and waits for space.
 	// +optional
-	// +kubebuilder:default="1Gi"
+	// +kubebuilder:default="10Gi"
 	// +kubebuilder:validation:XValidation:rule="isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('64Mi')) >= 0",message="size must be a quantity of at least 64Mi, such as 1Gi"
 	Size resource.Quantity `json:"size,omitzero"`
 
@@ -20,12 +20,12 @@ type Storage struct {
 	// +kubebuilder:validation:MaxLength=253
 	StorageClassName *string `json:"storageClassName,omitempty"`
 
-	// keepBlocks is the minimum number of blocks that each node keeps. Older blocks are pruned. 0
-	// keeps all blocks, which is required to verify the chain from its genesis, but lets volumes
-	// grow without limit. Other values are at least 1000, so that a node can catch up after some
-	// minutes of downtime. After an increase, a node fetches the older blocks that its peers still have.
+	// keepBlocks is the number of newest blocks that each node keeps, or 0 for all. With another value, nodes
+	// delete older blocks for good: their records have no proofs, and the chain cannot be verified from its genesis.
+	// Such a value is at least 1000, so that a node can catch up after some minutes of downtime. After an increase,
+	// a node fetches the older blocks that its peers still have.
 	// +optional
-	// +kubebuilder:default=100000
+	// +kubebuilder:default=0
 	// +kubebuilder:validation:Minimum=0
 	// +kubebuilder:validation:Maximum=9007199254740991
 	// +kubebuilder:validation:XValidation:rule="self == 0 || self >= 1000",message="keepBlocks must be 0, which keeps all blocks, or at least 1000"
@@ -40,8 +40,8 @@ type Storage struct {
 
 // StorageOverride replaces the fields of a Storage that are set.
 type StorageOverride struct {
-	// archive keeps all blocks, regardless of spec.storage.keepBlocks. The volume grows without
-	// limit. Set it when the network is created: pruned blocks are not restored.
+	// archive keeps all blocks, even if spec.storage.keepBlocks makes the other nodes prune. The volume grows
+	// without limit. Set it before they prune: pruned blocks are not restored.
 	// +optional
 	Archive bool `json:"archive,omitempty"`
 

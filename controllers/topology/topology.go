@@ -117,15 +117,16 @@ func New(in Input) (*Topology, error) {
 	return t, nil
 }
 
-// defaultKeepBlocks is the default of spec.storage.keepBlocks.
-const defaultKeepBlocks = 100_000
+// version0KeepsAll is the value of spec.storage.keepBlocks with which a chain of protocol version 0 keeps all blocks.
+// The CRDs up to release 0.8.0 filled it in, so the stored objects of such chains have it without anyone's choice.
+const version0KeepsAll = 100_000
 
 // version0Spec returns the spec by which a network of protocol version 0 continues. Its default is to keep all
 // blocks. Its accounts are in its genesis already, and their keys can be invalid for a new one.
 func version0Spec(spec *v1alpha1.PosNetworkSpec) *v1alpha1.PosNetworkSpec {
 	spec = spec.DeepCopy()
 	spec.Ledger.Accounts = nil
-	if ptr.Deref(spec.Storage.KeepBlocks, 0) == defaultKeepBlocks {
+	if ptr.Deref(spec.Storage.KeepBlocks, 0) == version0KeepsAll {
 		spec.Storage.KeepBlocks = nil
 	}
 	return spec

@@ -43,7 +43,7 @@ func TestDefaults(t *testing.T) {
 		Ledger:     v1alpha1.Ledger{BlockReward: ptr.To[int64](1), MaxUnsignedPerSecond: 100},
 		Faucet:     v1alpha1.Faucet{Enabled: ptr.To(true), MaxAmount: 1_000_000},
 		Console:    v1alpha1.Console{MaxGuests: 100, MaxBalance: 1_000_000},
-		Storage:    v1alpha1.Storage{Size: resource.MustParse("1Gi"), WhenDeleted: v1alpha1.RetainVolumes, KeepBlocks: ptr.To[int64](100_000)},
+		Storage:    v1alpha1.Storage{Size: resource.MustParse("10Gi"), WhenDeleted: v1alpha1.RetainVolumes, KeepBlocks: ptr.To[int64](0)},
 		Disruption: v1alpha1.Disruption{AllowQuorumLoss: ptr.To(true)},
 	}
 	if !equality.Semantic.DeepEqual(got, want) {

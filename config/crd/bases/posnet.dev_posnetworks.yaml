@@ -795,14 +795,14 @@ spec:
                 description: storage configures the volume of each validator.
                 properties:
                   keepBlocks:
-                    default: 100000
-                    description: keepBlocks is the minimum number of blocks that each
-                      node keeps. Older blocks are pruned. 0 keeps all blocks, which
-                      is required to verify the chain from its genesis, but lets volumes
-                      grow without limit. Other values are at least 1000, so that
-                      a node can catch up after some minutes of downtime. After an
-                      increase, a node fetches the older blocks that its peers still
-                      have. The default is 100000.
+                    default: 0
+                    description: 'keepBlocks is the number of newest blocks that each
+                      node keeps, or 0 for all. With another value, nodes delete older
+                      blocks for good: their records have no proofs, and the chain
+                      cannot be verified from its genesis. Such a value is at least
+                      1000, so that a node can catch up after some minutes of downtime.
+                      After an increase, a node fetches the older blocks that its
+                      peers still have. The default is 0.'
                     format: int64
                     maximum: 9007199254740991
                     minimum: 0
@@ -815,11 +815,12 @@ spec:
                     anyOf:
                     - type: integer
                     - type: string
-                    default: 1Gi
+                    default: 10Gi
                     description: 'size of the volume, at least 64Mi. An increase expands
                       existing volumes, if their storage class allows it. Volumes
                       never shrink: a decrease applies to new volumes, and to expansions
-                      that have failed. The default is 1Gi.'
+                      that have failed. A node with a full volume keeps its blocks,
+                      and waits for space. The default is 10Gi.'
                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
@@ -2318,9 +2319,10 @@ spec:
                         validator.
                       properties:
                         archive:
-                          description: 'archive keeps all blocks, regardless of spec.storage.keepBlocks.
-                            The volume grows without limit. Set it when the network
-                            is created: pruned blocks are not restored.'
+                          description: 'archive keeps all blocks, even if spec.storage.keepBlocks
+                            makes the other nodes prune. The volume grows without
+                            limit. Set it before they prune: pruned blocks are not
+                            restored.'
                           type: boolean
                         size:
                           anyOf:

@@ -380,9 +380,6 @@ data:
       "consensus": {
         "minBlockInterval": "500ms",
         "proposeTimeout": "3s"
-      },
-      "storage": {
-        "keepBlocks": 100000
       }
     }
 immutable: true
@@ -395,7 +392,7 @@ metadata:
     app.kubernetes.io/name: posnet
     posnet.dev/network: classroom
     posnet.dev/validator: class
-  name: classroom-class-config-828d9e6797
+  name: classroom-class-config-a26e6541dc
   namespace: games
   ownerReferences:
   - apiVersion: posnet.dev/v1alpha1
@@ -425,7 +422,7 @@ spec:
   - ReadWriteOnce
   resources:
     requests:
-      storage: 1Gi
+      storage: 10Gi
 status: {}
 ---
 apiVersion: apps/v1
@@ -435,7 +432,7 @@ metadata:
     posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: 430db2abaa106ee7c88561cfa8ddd360935811d2d4ea4cd666461565a12d61f8
     posnet.dev/network-id: 364bdbd9ab42b4272c74ba8841af1ccd8ef35f8f1c672df7191b640c39a736ae
-    posnet.dev/template: 493016f00faf72916fb1413bd71efe9e404d4005865f9463e93fead15a2eac80
+    posnet.dev/template: 2e430ba929ce2f17b3eb411436f15415352114ec29d9b56f90b5af8ffc132f08
     posnet.dev/vrf-key: c7e0886a46c30a17f9b7fa37d556ab9bedbc1ceb68152cd1a745b278c02a3dfd
   labels:
     app.kubernetes.io/component: validator
@@ -610,7 +607,7 @@ spec:
           name: classroom-genesis
         name: genesis
       - configMap:
-          name: classroom-class-config-828d9e6797
+          name: classroom-class-config-a26e6541dc
         name: config
       - configMap:
           name: classroom-peers
@@ -674,9 +671,6 @@ data:
       "consensus": {
         "minBlockInterval": "500ms",
         "proposeTimeout": "3s"
-      },
-      "storage": {
-        "keepBlocks": 100000
       }
     }
 immutable: true
@@ -689,7 +683,7 @@ metadata:
     app.kubernetes.io/name: posnet
     posnet.dev/network: classroom
     posnet.dev/validator: class-1
-  name: classroom-class-1-config-6f04e23069
+  name: classroom-class-1-config-2dbddb25ad
   namespace: games
   ownerReferences:
   - apiVersion: posnet.dev/v1alpha1
@@ -719,7 +713,7 @@ spec:
   - ReadWriteOnce
   resources:
     requests:
-      storage: 1Gi
+      storage: 10Gi
 status: {}
 ---
 apiVersion: apps/v1
@@ -729,7 +723,7 @@ metadata:
     posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: 4f3bd66d9d0a62d1f63908672a7ed555a9c3cae516ee76b632cff4753845e18d
     posnet.dev/network-id: 364bdbd9ab42b4272c74ba8841af1ccd8ef35f8f1c672df7191b640c39a736ae
-    posnet.dev/template: 2739611c0261f96fa6f12970eb4bc21f0816667c59cdc02c75d6ad80ee3298b6
+    posnet.dev/template: 46175616a8cf413ea1ce6163c8ac2eddcc5c607fe686e8b789038ef68c3c7653
     posnet.dev/vrf-key: ec5167985d53d8b4e4571f07a2b3472de6a9b358b47fe4427041f0aaf2b6885f
   labels:
     app.kubernetes.io/component: validator
@@ -904,7 +898,7 @@ spec:
           name: classroom-genesis
         name: genesis
       - configMap:
-          name: classroom-class-1-config-6f04e23069
+          name: classroom-class-1-config-2dbddb25ad
         name: config
       - configMap:
           name: classroom-peers
@@ -968,9 +962,6 @@ data:
       "consensus": {
         "minBlockInterval": "500ms",
         "proposeTimeout": "3s"
-      },
-      "storage": {
-        "keepBlocks": 100000
       }
     }
 immutable: true
@@ -983,7 +974,7 @@ metadata:
     app.kubernetes.io/name: posnet
     posnet.dev/network: classroom
     posnet.dev/validator: class-2
-  name: classroom-class-2-config-f8702f812f
+  name: classroom-class-2-config-390f1884a8
   namespace: games
   ownerReferences:
   - apiVersion: posnet.dev/v1alpha1
@@ -1013,7 +1004,7 @@ spec:
   - ReadWriteOnce
   resources:
     requests:
-      storage: 1Gi
+      storage: 10Gi
 status: {}
 ---
 apiVersion: apps/v1
@@ -1023,7 +1014,7 @@ metadata:
     posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: f6d978a3440e753b021d2d11f8b917c241cc63747f9f0d07e5f95da511325d1f
     posnet.dev/network-id: 364bdbd9ab42b4272c74ba8841af1ccd8ef35f8f1c672df7191b640c39a736ae
-    posnet.dev/template: 2680fe500408f70a7f8a91d08b167e29f3f32ae55075bc54b93cfd72ed9b9b83
+    posnet.dev/template: b187e5b99ae7cd4187d67e18cd81e66c9a657665661eced4479220b1b7b6b7c8
     posnet.dev/vrf-key: 49df90144558598e5f6cf73acf1d33addfb9aa9ed4b0c41a524beb3f5c96a2a5
   labels:
     app.kubernetes.io/component: validator
@@ -1198,7 +1189,7 @@ spec:
           name: classroom-genesis
         name: genesis
       - configMap:
-          name: classroom-class-2-config-f8702f812f
+          name: classroom-class-2-config-390f1884a8
         name: config
       - configMap:
           name: classroom-peers
@@ -1262,9 +1253,6 @@ data:
       "consensus": {
         "minBlockInterval": "500ms",
         "proposeTimeout": "3s"
-      },
-      "storage": {
-        "keepBlocks": 100000
       }
     }
 immutable: true
@@ -1277,7 +1265,7 @@ metadata:
     app.kubernetes.io/name: posnet
     posnet.dev/network: classroom
     posnet.dev/validator: class-3
-  name: classroom-class-3-config-3b364e5400
+  name: classroom-class-3-config-52096de2fe
   namespace: games
   ownerReferences:
   - apiVersion: posnet.dev/v1alpha1
@@ -1307,7 +1295,7 @@ spec:
   - ReadWriteOnce
   resources:
     requests:
-      storage: 1Gi
+      storage: 10Gi
 status: {}
 ---
 apiVersion: apps/v1
@@ -1317,7 +1305,7 @@ metadata:
     posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: 16a83d198bb7bd53241091ca74b872201fc4f4b58380110a5293b52e4d631271
     posnet.dev/network-id: 364bdbd9ab42b4272c74ba8841af1ccd8ef35f8f1c672df7191b640c39a736ae
-    posnet.dev/template: 5d2bd2327565974e3ceb28e0c1ddb4e81b174fad01d5aa173477f52e4957bace
+    posnet.dev/template: 46705684c46a27fcf25f6fd1fa78d8661818a93a0940ec03f4219c1038c3d27b
     posnet.dev/vrf-key: 68b8fe6221a2075561c7c22c9d983313fda242bbed060b0a01819c9a94cae3db
   labels:
     app.kubernetes.io/component: validator
@@ -1492,7 +1480,7 @@ spec:
           name: classroom-genesis
         name: genesis
       - configMap:
-          name: classroom-class-3-config-3b364e5400
+          name: classroom-class-3-config-52096de2fe
         name: config
       - configMap:
           name: classroom-peers

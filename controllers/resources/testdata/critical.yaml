@@ -377,9 +377,6 @@ data:
       "consensus": {
         "minBlockInterval": "1s",
         "proposeTimeout": "3s"
-      },
-      "storage": {
-        "keepBlocks": 100000
       }
     }
 immutable: true
@@ -392,7 +389,7 @@ metadata:
     app.kubernetes.io/name: posnet
     posnet.dev/network: alpha
     posnet.dev/validator: alice
-  name: alpha-alice-config-4f509fa486
+  name: alpha-alice-config-a7284f3ed4
   namespace: games
   ownerReferences:
   - apiVersion: posnet.dev/v1alpha1
@@ -422,7 +419,7 @@ spec:
   - ReadWriteOnce
   resources:
     requests:
-      storage: 1Gi
+      storage: 10Gi
 status: {}
 ---
 apiVersion: apps/v1
@@ -432,7 +429,7 @@ metadata:
     posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: d5bf4a3fcce717b0388bcc2749ebc148ad9969b23f45ee1b605fd58778576ac4
     posnet.dev/network-id: 8952b5a597e14cb9994c70c9ca3c839b4f146df0cc654a218df1f110d07a893d
-    posnet.dev/template: a581d229e2a29aa7f9eb2faaba41400a25755b4b2372ea32b2a4e49a908574d7
+    posnet.dev/template: 142af40ce3f7af6be841603cd075687d1894f53807023873254263fb3c4fba2b
     posnet.dev/vrf-key: d48d2cb133c63891e14dbc1cd9e4a0d06ca602b060159c1546ee20804c34d0fe
   labels:
     app.kubernetes.io/component: validator
@@ -613,7 +610,7 @@ spec:
           name: alpha-genesis
         name: genesis
       - configMap:
-          name: alpha-alice-config-4f509fa486
+          name: alpha-alice-config-a7284f3ed4
         name: config
       - configMap:
           name: alpha-peers
@@ -676,9 +673,6 @@ data:
       "consensus": {
         "minBlockInterval": "1s",
         "proposeTimeout": "3s"
-      },
-      "storage": {
-        "keepBlocks": 100000
       }
     }
 immutable: true
@@ -691,7 +685,7 @@ metadata:
     app.kubernetes.io/name: posnet
     posnet.dev/network: alpha
     posnet.dev/validator: bob
-  name: alpha-bob-config-3f40052c1c
+  name: alpha-bob-config-d84c1eb6af
   namespace: games
   ownerReferences:
   - apiVersion: posnet.dev/v1alpha1
@@ -721,7 +715,7 @@ spec:
   - ReadWriteOnce
   resources:
     requests:
-      storage: 1Gi
+      storage: 10Gi
 status: {}
 ---
 apiVersion: apps/v1
@@ -731,7 +725,7 @@ metadata:
     posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: ecc1b58727f3f12b3194881a9ecb9de0b28ce7b207230d8e930fe1bce75e256c
     posnet.dev/network-id: 8952b5a597e14cb9994c70c9ca3c839b4f146df0cc654a218df1f110d07a893d
-    posnet.dev/template: 08dcc65914db4779c88c35296c478867c8d70eb0a83b6111a4475004cd95ff14
+    posnet.dev/template: c6dd177ad89fad6b4876fda5d2fdba33211c1da7273f21a3a00dd36519b0292d
     posnet.dev/vrf-key: fef9c996efbc6bc822a01279907ad1b129208995b51b06b60f22de95b5af09b1
   labels:
     app.kubernetes.io/component: validator
@@ -912,7 +906,7 @@ spec:
           name: alpha-genesis
         name: genesis
       - configMap:
-          name: alpha-bob-config-3f40052c1c
+          name: alpha-bob-config-d84c1eb6af
         name: config
       - configMap:
           name: alpha-peers
@@ -975,9 +969,6 @@ data:
       "consensus": {
         "minBlockInterval": "1s",
         "proposeTimeout": "3s"
-      },
-      "storage": {
-        "keepBlocks": 100000
       }
     }
 immutable: true
@@ -990,7 +981,7 @@ metadata:
     app.kubernetes.io/name: posnet
     posnet.dev/network: alpha
     posnet.dev/validator: carol
-  name: alpha-carol-config-51dfebde2a
+  name: alpha-carol-config-1b2510df48
   namespace: games
   ownerReferences:
   - apiVersion: posnet.dev/v1alpha1
@@ -1020,7 +1011,7 @@ spec:
   - ReadWriteOnce
   resources:
     requests:
-      storage: 1Gi
+      storage: 10Gi
 status: {}
 ---
 apiVersion: apps/v1
@@ -1030,7 +1021,7 @@ metadata:
     posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: 26b1c72849b93ca53664ca8240643c514c471ca0a4a424e24cf2ccc80a39933e
     posnet.dev/network-id: 8952b5a597e14cb9994c70c9ca3c839b4f146df0cc654a218df1f110d07a893d
-    posnet.dev/template: 3dc28db5862b6a6f841cb86475e115ed8c65d3c4e39d5f3b9cfc6c99f7c195d0
+    posnet.dev/template: 66221e1501392f0fdd360552067e559e7e6f5354e1a4014a5412d6c161e330d0
     posnet.dev/vrf-key: a8a3bc2924e3c84d66dd9c6277003dc2fdba252bc4d8ceb618b0863390830079
   labels:
     app.kubernetes.io/component: validator
@@ -1211,7 +1202,7 @@ spec:
           name: alpha-genesis
         name: genesis
       - configMap:
-          name: alpha-carol-config-51dfebde2a
+          name: alpha-carol-config-1b2510df48
         name: config
       - configMap:
           name: alpha-peers

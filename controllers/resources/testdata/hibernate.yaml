@@ -319,9 +319,6 @@ data:
       "consensus": {
         "minBlockInterval": "1s",
         "proposeTimeout": "3s"
-      },
-      "storage": {
-        "keepBlocks": 100000
       }
     }
 immutable: true
@@ -334,7 +331,7 @@ metadata:
     app.kubernetes.io/name: posnet
     posnet.dev/network: alpha
     posnet.dev/validator: alice
-  name: alpha-alice-config-4f509fa486
+  name: alpha-alice-config-a7284f3ed4
   namespace: games
   ownerReferences:
   - apiVersion: posnet.dev/v1alpha1
@@ -364,7 +361,7 @@ spec:
   - ReadWriteOnce
   resources:
     requests:
-      storage: 1Gi
+      storage: 10Gi
 status: {}
 ---
 apiVersion: apps/v1
@@ -374,7 +371,7 @@ metadata:
     posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: d5bf4a3fcce717b0388bcc2749ebc148ad9969b23f45ee1b605fd58778576ac4
     posnet.dev/network-id: 57b4e0c80975018b611e7f6f16f3e22e1b34baa25af9442753a4e7c5b213b3b3
-    posnet.dev/template: 107be6154b65a1b4fd241101a0eec93a1c76abea82e5596a60abe9031938c757
+    posnet.dev/template: d3f7c0d8d1548e267c9e4a58008f25828997ef2f1d227715f0f258aca4fe9dae
     posnet.dev/vrf-key: d48d2cb133c63891e14dbc1cd9e4a0d06ca602b060159c1546ee20804c34d0fe
   labels:
     app.kubernetes.io/component: validator
@@ -540,7 +537,7 @@ spec:
           name: alpha-genesis
         name: genesis
       - configMap:
-          name: alpha-alice-config-4f509fa486
+          name: alpha-alice-config-a7284f3ed4
         name: config
       - configMap:
           name: alpha-peers

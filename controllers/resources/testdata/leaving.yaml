@@ -324,9 +324,6 @@ data:
       "consensus": {
         "minBlockInterval": "1s",
         "proposeTimeout": "3s"
-      },
-      "storage": {
-        "keepBlocks": 100000
       }
     }
 immutable: true
@@ -339,7 +336,7 @@ metadata:
     app.kubernetes.io/name: posnet
     posnet.dev/network: alpha
     posnet.dev/validator: alice
-  name: alpha-alice-config-4f509fa486
+  name: alpha-alice-config-a7284f3ed4
   namespace: games
   ownerReferences:
   - apiVersion: posnet.dev/v1alpha1
@@ -369,7 +366,7 @@ spec:
   - ReadWriteOnce
   resources:
     requests:
-      storage: 1Gi
+      storage: 10Gi
 status: {}
 ---
 apiVersion: apps/v1
@@ -379,7 +376,7 @@ metadata:
     posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: d5bf4a3fcce717b0388bcc2749ebc148ad9969b23f45ee1b605fd58778576ac4
     posnet.dev/network-id: 57b4e0c80975018b611e7f6f16f3e22e1b34baa25af9442753a4e7c5b213b3b3
-    posnet.dev/template: 107be6154b65a1b4fd241101a0eec93a1c76abea82e5596a60abe9031938c757
+    posnet.dev/template: d3f7c0d8d1548e267c9e4a58008f25828997ef2f1d227715f0f258aca4fe9dae
     posnet.dev/vrf-key: d48d2cb133c63891e14dbc1cd9e4a0d06ca602b060159c1546ee20804c34d0fe
   labels:
     app.kubernetes.io/component: validator
@@ -545,7 +542,7 @@ spec:
           name: alpha-genesis
         name: genesis
       - configMap:
-          name: alpha-alice-config-4f509fa486
+          name: alpha-alice-config-a7284f3ed4
         name: config
       - configMap:
           name: alpha-peers
@@ -608,9 +605,6 @@ data:
       "consensus": {
         "minBlockInterval": "1s",
         "proposeTimeout": "3s"
-      },
-      "storage": {
-        "keepBlocks": 100000
       }
     }
 immutable: true
@@ -623,7 +617,7 @@ metadata:
     app.kubernetes.io/name: posnet
     posnet.dev/network: alpha
     posnet.dev/validator: mallory
-  name: alpha-mallory-config-05a3a625e8
+  name: alpha-mallory-config-4ae3cccfc5
   namespace: games
   ownerReferences:
   - apiVersion: posnet.dev/v1alpha1
@@ -653,7 +647,7 @@ spec:
   - ReadWriteOnce
   resources:
     requests:
-      storage: 1Gi
+      storage: 10Gi
 status: {}
 ---
 apiVersion: apps/v1
@@ -663,7 +657,7 @@ metadata:
     posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: 415960d5a615e754a36104f6629acfa9f8093f3e0f5ea7527d95085b7110b8b3
     posnet.dev/network-id: 57b4e0c80975018b611e7f6f16f3e22e1b34baa25af9442753a4e7c5b213b3b3
-    posnet.dev/template: 605bbf4dc2c41c925072ab86aac693e28bec9e2399f16b9133ba68394dd6cd35
+    posnet.dev/template: f4db8cf58ef357bfc90ab025bf097e0d17e58061d11c8bec940aa72cea54b330
     posnet.dev/vrf-key: 0f598f445a9832292f14c1fe19a62c9c48752a2522b7125df11e2a2c24c8bd29
   labels:
     app.kubernetes.io/component: validator
@@ -829,7 +823,7 @@ spec:
           name: alpha-genesis
         name: genesis
       - configMap:
-          name: alpha-mallory-config-05a3a625e8
+          name: alpha-mallory-config-4ae3cccfc5
         name: config
       - configMap:
           name: alpha-peers

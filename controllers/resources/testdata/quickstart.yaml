@@ -372,9 +372,6 @@ data:
       "consensus": {
         "minBlockInterval": "1s",
         "proposeTimeout": "3s"
-      },
-      "storage": {
-        "keepBlocks": 100000
       }
     }
 immutable: true
@@ -387,7 +384,7 @@ metadata:
     app.kubernetes.io/name: posnet
     posnet.dev/network: quickstart
     posnet.dev/validator: alice
-  name: quickstart-alice-config-d0ff03e943
+  name: quickstart-alice-config-716314abfb
   namespace: games
   ownerReferences:
   - apiVersion: posnet.dev/v1alpha1
@@ -417,7 +414,7 @@ spec:
   - ReadWriteOnce
   resources:
     requests:
-      storage: 1Gi
+      storage: 10Gi
 status: {}
 ---
 apiVersion: apps/v1
@@ -427,7 +424,7 @@ metadata:
     posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: d5bf4a3fcce717b0388bcc2749ebc148ad9969b23f45ee1b605fd58778576ac4
     posnet.dev/network-id: ac6d8cd21a37c7b815f862ee029e8bbe700599e8e21c01ca2ab3602af85f8b19
-    posnet.dev/template: 1a55b87905c3c649eba1efbe61e48896faffb260cfee61071bd96bb068cd9779
+    posnet.dev/template: bca50cd620c785acaa2b813a5532bd0ac3b753261569a66552640e75b02265e1
     posnet.dev/vrf-key: d48d2cb133c63891e14dbc1cd9e4a0d06ca602b060159c1546ee20804c34d0fe
   labels:
     app.kubernetes.io/component: validator
@@ -632,7 +629,7 @@ spec:
           name: quickstart-genesis
         name: genesis
       - configMap:
-          name: quickstart-alice-config-d0ff03e943
+          name: quickstart-alice-config-716314abfb
         name: config
       - configMap:
           name: quickstart-peers
@@ -695,9 +692,6 @@ data:
       "consensus": {
         "minBlockInterval": "1s",
         "proposeTimeout": "3s"
-      },
-      "storage": {
-        "keepBlocks": 100000
       }
     }
 immutable: true
@@ -710,7 +704,7 @@ metadata:
     app.kubernetes.io/name: posnet
     posnet.dev/network: quickstart
     posnet.dev/validator: bob
-  name: quickstart-bob-config-017896acf7
+  name: quickstart-bob-config-a27180ed3b
   namespace: games
   ownerReferences:
   - apiVersion: posnet.dev/v1alpha1
@@ -740,7 +734,7 @@ spec:
   - ReadWriteOnce
   resources:
     requests:
-      storage: 1Gi
+      storage: 10Gi
 status: {}
 ---
 apiVersion: apps/v1
@@ -750,7 +744,7 @@ metadata:
     posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: ecc1b58727f3f12b3194881a9ecb9de0b28ce7b207230d8e930fe1bce75e256c
     posnet.dev/network-id: ac6d8cd21a37c7b815f862ee029e8bbe700599e8e21c01ca2ab3602af85f8b19
-    posnet.dev/template: 3f64872a8f278687ec6627aa8e7b008c2b11c1ec267c984249d9d30bf95f6022
+    posnet.dev/template: 1da5a153cafc17fdc325976af9679aaea92ae700ca72899ac61624be42ab46ac
     posnet.dev/vrf-key: fef9c996efbc6bc822a01279907ad1b129208995b51b06b60f22de95b5af09b1
   labels:
     app.kubernetes.io/component: validator
@@ -955,7 +949,7 @@ spec:
           name: quickstart-genesis
         name: genesis
       - configMap:
-          name: quickstart-bob-config-017896acf7
+          name: quickstart-bob-config-a27180ed3b
         name: config
       - configMap:
           name: quickstart-peers
@@ -1018,9 +1012,6 @@ data:
       "consensus": {
         "minBlockInterval": "1s",
         "proposeTimeout": "3s"
-      },
-      "storage": {
-        "keepBlocks": 100000
       }
     }
 immutable: true
@@ -1033,7 +1024,7 @@ metadata:
     app.kubernetes.io/name: posnet
     posnet.dev/network: quickstart
     posnet.dev/validator: carol
-  name: quickstart-carol-config-c42e51c1a1
+  name: quickstart-carol-config-b4f7674dac
   namespace: games
   ownerReferences:
   - apiVersion: posnet.dev/v1alpha1
@@ -1063,7 +1054,7 @@ spec:
   - ReadWriteOnce
   resources:
     requests:
-      storage: 1Gi
+      storage: 10Gi
 status: {}
 ---
 apiVersion: apps/v1
@@ -1073,7 +1064,7 @@ metadata:
     posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: 26b1c72849b93ca53664ca8240643c514c471ca0a4a424e24cf2ccc80a39933e
     posnet.dev/network-id: ac6d8cd21a37c7b815f862ee029e8bbe700599e8e21c01ca2ab3602af85f8b19
-    posnet.dev/template: c706fb9a97404b02c2636a9f4c265adc9b3ddded62d7e3d94d4c9a477a1f1653
+    posnet.dev/template: 0866c237807794796560419e2c67fd05551f9726bef4034104e088fe6a171e3b
     posnet.dev/vrf-key: a8a3bc2924e3c84d66dd9c6277003dc2fdba252bc4d8ceb618b0863390830079
   labels:
     app.kubernetes.io/component: validator
@@ -1278,7 +1269,7 @@ spec:
           name: quickstart-genesis
         name: genesis
       - configMap:
-          name: quickstart-carol-config-c42e51c1a1
+          name: quickstart-carol-config-b4f7674dac
         name: config
       - configMap:
           name: quickstart-peers
@@ -1341,9 +1332,6 @@ data:
       "consensus": {
         "minBlockInterval": "1s",
         "proposeTimeout": "3s"
-      },
-      "storage": {
-        "keepBlocks": 100000
       }
     }
 immutable: true
@@ -1356,7 +1344,7 @@ metadata:
     app.kubernetes.io/name: posnet
     posnet.dev/network: quickstart
     posnet.dev/validator: dave
-  name: quickstart-dave-config-77c8873e85
+  name: quickstart-dave-config-8f07cb9cb9
   namespace: games
   ownerReferences:
   - apiVersion: posnet.dev/v1alpha1
@@ -1386,7 +1374,7 @@ spec:
   - ReadWriteOnce
   resources:
     requests:
-      storage: 1Gi
+      storage: 10Gi
 status: {}
 ---
 apiVersion: apps/v1
@@ -1396,7 +1384,7 @@ metadata:
     posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: 8d9293c327662be3c0faeb579b2aedd3b2cec33d74dadedceea76b7a94dc90c0
     posnet.dev/network-id: ac6d8cd21a37c7b815f862ee029e8bbe700599e8e21c01ca2ab3602af85f8b19
-    posnet.dev/template: 9d7a08beba860668bdc5e2db961e5feef2738dbf831619473874149ee573beb0
+    posnet.dev/template: fe1610bbbace07c72e1521cb50d9a22f397fb1f65fbee57486dcde4e5baa7073
     posnet.dev/vrf-key: f9babf92dee04fdefb8320b77be67a92ab585ddef470d8f85742833250abe459
   labels:
     app.kubernetes.io/component: validator
@@ -1601,7 +1589,7 @@ spec:
           name: quickstart-genesis
         name: genesis
       - configMap:
-          name: quickstart-dave-config-77c8873e85
+          name: quickstart-dave-config-8f07cb9cb9
         name: config
       - configMap:
           name: quickstart-peers

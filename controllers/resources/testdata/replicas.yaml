@@ -407,9 +407,6 @@ data:
       "consensus": {
         "minBlockInterval": "1s",
         "proposeTimeout": "3s"
-      },
-      "storage": {
-        "keepBlocks": 100000
       }
     }
 immutable: true
@@ -422,7 +419,7 @@ metadata:
     app.kubernetes.io/name: posnet
     posnet.dev/network: alpha
     posnet.dev/validator: small
-  name: alpha-small-config-470d7a0fc5
+  name: alpha-small-config-d49d3c7199
   namespace: games
   ownerReferences:
   - apiVersion: posnet.dev/v1alpha1
@@ -452,7 +449,7 @@ spec:
   - ReadWriteOnce
   resources:
     requests:
-      storage: 1Gi
+      storage: 10Gi
 status: {}
 ---
 apiVersion: apps/v1
@@ -462,7 +459,7 @@ metadata:
     posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: 673d0d31d15daaf23dfab21b59807959688dc7e7588d7a29ee246ca08c67fda4
     posnet.dev/network-id: 01e6800d5d46226edefa09125aad45f0d1f50732c4f747d42b54361162abce77
-    posnet.dev/template: 93981ba44d97457ad718ba11541811644ae4495550418ef7eb41ba5ce835fbc8
+    posnet.dev/template: 58d45ba4595c4bb136151960a55ae364c9027f0eb5d31210eaae93b62b077782
     posnet.dev/vrf-key: 31fed9f5afe919667a8f076792034dbcbd7ea1524de267405ae428464873334d
   labels:
     app.kubernetes.io/component: validator
@@ -632,7 +629,7 @@ spec:
           name: alpha-genesis
         name: genesis
       - configMap:
-          name: alpha-small-config-470d7a0fc5
+          name: alpha-small-config-d49d3c7199
         name: config
       - configMap:
           name: alpha-peers
@@ -695,9 +692,6 @@ data:
       "consensus": {
         "minBlockInterval": "1s",
         "proposeTimeout": "3s"
-      },
-      "storage": {
-        "keepBlocks": 100000
       }
     }
 immutable: true
@@ -710,7 +704,7 @@ metadata:
     app.kubernetes.io/name: posnet
     posnet.dev/network: alpha
     posnet.dev/validator: small-1
-  name: alpha-small-1-config-546437726b
+  name: alpha-small-1-config-7658baf5a5
   namespace: games
   ownerReferences:
   - apiVersion: posnet.dev/v1alpha1
@@ -740,7 +734,7 @@ spec:
   - ReadWriteOnce
   resources:
     requests:
-      storage: 1Gi
+      storage: 10Gi
 status: {}
 ---
 apiVersion: apps/v1
@@ -750,7 +744,7 @@ metadata:
     posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: 21e4d2e660fe8f1330fb3a5be6bcb74adec055998d9503ab05b8fa3d05905524
     posnet.dev/network-id: 01e6800d5d46226edefa09125aad45f0d1f50732c4f747d42b54361162abce77
-    posnet.dev/template: fea9ff94f7a189fa9aade35a2382d33f86e8cbc48e75b7c3405e90a95d0a7e04
+    posnet.dev/template: d62c03fe1e79dc4a755f154dfe4585086efcfb78792a00bdf7120692f98e6079
     posnet.dev/vrf-key: 4e3da93bb861aa6dc5967e05282e79b1d19988f6697df5b5f0003b4033afc6ff
   labels:
     app.kubernetes.io/component: validator
@@ -920,7 +914,7 @@ spec:
           name: alpha-genesis
         name: genesis
       - configMap:
-          name: alpha-small-1-config-546437726b
+          name: alpha-small-1-config-7658baf5a5
         name: config
       - configMap:
           name: alpha-peers
@@ -983,9 +977,6 @@ data:
       "consensus": {
         "minBlockInterval": "1s",
         "proposeTimeout": "3s"
-      },
-      "storage": {
-        "keepBlocks": 100000
       }
     }
 immutable: true
@@ -998,7 +989,7 @@ metadata:
     app.kubernetes.io/name: posnet
     posnet.dev/network: alpha
     posnet.dev/validator: small-2
-  name: alpha-small-2-config-3657604492
+  name: alpha-small-2-config-404f1b23d6
   namespace: games
   ownerReferences:
   - apiVersion: posnet.dev/v1alpha1
@@ -1028,7 +1019,7 @@ spec:
   - ReadWriteOnce
   resources:
     requests:
-      storage: 1Gi
+      storage: 10Gi
 status: {}
 ---
 apiVersion: apps/v1
@@ -1038,7 +1029,7 @@ metadata:
     posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: 8c6832152d98dc116be6def05e68cd6d0f7a2c7e1dca4e6d5720869120a8f204
     posnet.dev/network-id: 01e6800d5d46226edefa09125aad45f0d1f50732c4f747d42b54361162abce77
-    posnet.dev/template: 9db863ac5cb66b63113de8f4fc475fff99e10dd2d483a8d81112a58b4b578ea5
+    posnet.dev/template: 3d1bcdbfba54ffd0c7c7f55a0f132a63d0d3c26eebc056693492f47ab7c63cd4
     posnet.dev/vrf-key: 2dce26648925f72d34addc2ea49e6e331c2b55568433e1b2aa4d80179e517b54
   labels:
     app.kubernetes.io/component: validator
@@ -1208,7 +1199,7 @@ spec:
           name: alpha-genesis
         name: genesis
       - configMap:
-          name: alpha-small-2-config-3657604492
+          name: alpha-small-2-config-404f1b23d6
         name: config
       - configMap:
           name: alpha-peers

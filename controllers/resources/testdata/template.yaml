@@ -319,9 +319,6 @@ data:
       "consensus": {
         "minBlockInterval": "1s",
         "proposeTimeout": "3s"
-      },
-      "storage": {
-        "keepBlocks": 100000
       }
     }
 immutable: true
@@ -334,7 +331,7 @@ metadata:
     app.kubernetes.io/name: posnet
     posnet.dev/network: alpha
     posnet.dev/validator: alice
-  name: alpha-alice-config-4f509fa486
+  name: alpha-alice-config-a7284f3ed4
   namespace: games
   ownerReferences:
   - apiVersion: posnet.dev/v1alpha1
@@ -364,7 +361,7 @@ spec:
   - ReadWriteOnce
   resources:
     requests:
-      storage: 1Gi
+      storage: 10Gi
 status: {}
 ---
 apiVersion: apps/v1
@@ -374,7 +371,7 @@ metadata:
     posnet.dev/default-image: posnet.example/node:v1
     posnet.dev/key: d5bf4a3fcce717b0388bcc2749ebc148ad9969b23f45ee1b605fd58778576ac4
     posnet.dev/network-id: 57b4e0c80975018b611e7f6f16f3e22e1b34baa25af9442753a4e7c5b213b3b3
-    posnet.dev/template: 61fd34e55f1ef8016769b4e57d1246d4dc474820f27a3343cf0b6fa85a47035c
+    posnet.dev/template: 3c63c31bb29ca2d7c3309a0a98064521624f53af91e97c93b077294887b5ad9a
     posnet.dev/vrf-key: d48d2cb133c63891e14dbc1cd9e4a0d06ca602b060159c1546ee20804c34d0fe
   labels:
     app.kubernetes.io/component: validator
@@ -533,7 +530,7 @@ spec:
           name: alpha-genesis
         name: genesis
       - configMap:
-          name: alpha-alice-config-4f509fa486
+          name: alpha-alice-config-a7284f3ed4
         name: config
       - configMap:
           name: alpha-peers
