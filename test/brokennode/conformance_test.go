@@ -60,11 +60,6 @@ func TestStockNodes(t *testing.T) {
 	trees := map[string]string{latest: releasetest.Source(t, latest)}
 	if *wholeTable {
 		trees["current"] = root(t) // otherwise the test of the manual covers it
-		trees[releasetest.V020] = releasetest.Source(t, releasetest.V020)
-		trees[releasetest.V030] = releasetest.Source(t, releasetest.V030)
-		trees[releasetest.V040] = releasetest.Source(t, releasetest.V040)
-		trees[releasetest.V050] = releasetest.Source(t, releasetest.V050)
-		trees[releasetest.V060] = releasetest.Source(t, releasetest.V060)
 	}
 
 	for name, tree := range trees {

@@ -163,7 +163,7 @@ func join(u *user) {
 
 // mine must succeed on a calm network. On another one, it may fail with a reason, or take so long that it is interrupted.
 func mine(u *user) {
-	isCalm := u.model.disturbances() == 0 && !u.model.isEdited && u.model.oldNode == ""
+	isCalm := u.model.disturbances() == 0 && !u.model.isEdited
 	if isCalm {
 		u.awaitRest()
 	}

@@ -92,9 +92,6 @@ func checkCheckpoints(u *user) {
 
 func revert(u *user) {
 	saved := pick(u.random, u.model.checkpoints...)
-	if saved.model.isArchive(u.model.releasedNode) { // see up
-		return
-	}
 	written := u.model.manifest.String()
 
 	out := u.shell.run("posnet revert %s", saved.Name)
@@ -161,8 +158,6 @@ func (u *user) returnTo(saved *checkpoint) {
 	m.frozen = map[string]int{}
 	m.full = map[string]bool{}
 	m.checkpoints = u.model.checkpoints
-	m.oldNode = u.model.oldNode
-	m.releasedNode = u.model.releasedNode
 	*u.model = m
 
 	u.reader.close()

@@ -141,10 +141,6 @@ func changeConfiguration(u *user) {
 
 // slowDown rolls out a long interval on a busy chain. It ends with a short one, because other actions wait for many blocks.
 func slowDown(u *user) {
-	if u.release != "" { // up to 0.4.0, a node does not vote while its interval is the longest
-		return
-	}
-
 	for _, p := range []pace{onTimer, slowly} {
 		u.awaitRest()
 		rollOut(u, p)

@@ -80,7 +80,7 @@ func equivocate(u *user) {
 		return
 	}
 
-	if isCalm && !f.lists(u.model.oldNode) {
+	if isCalm {
 		u.statement("equivocate has its effect", func(v view) error { return findUnpunished(u.model, v, f.nodes) })
 	}
 	u.check()
@@ -214,7 +214,7 @@ func shortOutage(u *user) {
 		clearAll(u)
 
 		first, next := measure(), measure()
-		if first < message.MaxFaultDelay/2+5*next || u.model.oldNode != "" {
+		if first < message.MaxFaultDelay/2+5*next {
 			return
 		}
 		times = append(times, fmt.Sprint(first, " and ", next))

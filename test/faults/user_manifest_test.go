@@ -26,10 +26,9 @@ var nodeNames = []string{"alice", "bob", "carol", "dave", "erin", "frank", "grac
 type pace struct{ rule, minBlockInterval string }
 
 var (
-	onDemand  = pace{"pool.size >= 1", "50ms"}
-	onTimer   = pace{"true", "300ms"}
-	slowly    = pace{"true", "2s"} // above the propose timeout, so that faster validators would decide without a slow one
-	fullSpeed = pace{"true", "0s"}
+	onDemand = pace{"pool.size >= 1", "50ms"}
+	onTimer  = pace{"true", "300ms"}
+	slowly   = pace{"true", "2s"} // above the propose timeout, so that faster validators would decide without a slow one
 )
 
 // manifest is what the user has written.

@@ -17,8 +17,6 @@ type model struct {
 	faults       []*orderedFault
 	equivocators map[string]bool // on order, at any time
 	empty        map[string]bool // new or wiped since the network was last seen at rest
-	oldNode      string          // runs release 0.2.0; empty: none
-	releasedNode string          // runs any earlier release; empty: none
 	isEdited     bool            // since the network was last seen at rest
 
 	full      map[string]bool       // the volumes of these nodes
@@ -131,8 +129,7 @@ func (m *model) core(v view) []message.Validator {
 		}
 
 		// A validator without its data can need all peers to return.
-		mayLackData := m.empty[member.Name] || member.Name == m.oldNode
-		isRecovering := mayLackData && !v.nodes[member.Name].Voting && m.disturbances() > 0
+		isRecovering := m.empty[member.Name] && !v.nodes[member.Name].Voting && m.disturbances() > 0
 
 		misbehaves := hasFault(m.faults, member.Name, "withhold", "equivocate")
 
@@ -178,10 +175,9 @@ func (m *model) missesChange(v view, group []message.Validator) bool {
 }
 
 // includeRecords reports whether the members of a group that do not censor win often enough to wait for them. Until
-// the network rests after an edit, new validators need not be in the draw. Release 0.2.0 makes no blocks for them.
+// the network rests after an edit, new validators need not be in the draw.
 func (m *model) includeRecords(v view, group []message.Validator) bool {
-	mayBeNew := m.isEdited || m.oldNode != ""
-	isDrawn := func(member message.Validator) bool { return !mayBeNew || member.DrawFrom <= v.validators.Height }
+	isDrawn := func(member message.Validator) bool { return !m.isEdited || member.DrawFrom <= v.validators.Height }
 	censors := func(member message.Validator) bool { return hasFault(m.faults, member.Name, "censor") }
 
 	drawn := filter(v.members(), isDrawn)
@@ -199,14 +195,6 @@ func (m *model) isHalted(v view) bool { return m.isHaltedWithout(v, nil) }
 // isStuck is like isHalted, and also leaves out the nodes that stay behind.
 func (m *model) isStuck(v view) bool {
 	return m.isHaltedWithout(v, filter(v.names(), func(name string) bool { return m.staysBehind(v, name) }))
-}
-
-// informedNodes returns those that must know that the chain is stuck. Earlier releases do not notice peers that stay behind.
-func (m *model) informedNodes(v view) []string {
-	if m.isHalted(v) {
-		return without(v.names(), []string{m.oldNode})
-	}
-	return without(v.names(), []string{m.releasedNode})
 }
 
 func (m *model) isHaltedWithout(v view, absent []string) bool {

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/posnet/posnet/internal/testkits/releasetest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -28,18 +27,8 @@ func up(u *user) {
 	_, metricsPort, _ := net.SplitHostPort(u.addresses.metrics)
 	flags := fmt.Sprintf("--api-port %s --p2p-port %s --console-port %s --metrics-port %s", apiPort, p2pPort, consolePort, metricsPort)
 
-	// An archive of an earlier release can delete its blocks.
-	u.model.oldNode = ""
-	u.model.releasedNode = ""
-	if names := without(u.model.names(), u.model.archives); u.release != "" && len(names) > 0 {
-		name := pick(u.random, names...)
-		u.model.releasedNode = name
-		flags += fmt.Sprintf(` --node %s="$(command -v %s)"`, name, nodeProgram(u.release))
-
-		// The node of a later release must keep all promises.
-		if u.release == releasetest.V020 {
-			u.model.oldNode = name
-		}
+	if u.hasReleasedNode {
+		flags += fmt.Sprintf(` --node %s="$(command -v %s)"`, pick(u.random, u.model.names()...), releasedProgram)
 	}
 
 	out := u.shell.run("posnet up --detach -o json %s", flags)
@@ -115,7 +104,7 @@ func startNodes(u *user, names []string) {
 
 		delete(u.model.stopped, name)
 		isCalm := u.model.disturbances() == 0
-		mayWait := len(u.model.faults)+len(u.model.frozen)+len(u.model.full) > 0 || name == u.model.oldNode && !isCalm
+		mayWait := len(u.model.faults)+len(u.model.frozen)+len(u.model.full) > 0
 		out := u.shell.tryFor(commandTimeout(mayWait), "posnet start %s", name)
 
 		switch {
@@ -155,7 +144,7 @@ func loseDisks(u *user) {
 	u.awaitRest()
 
 	v := u.look()
-	group := without(chooseMinority(u), []string{u.model.oldNode})
+	group := chooseMinority(u)
 	lost := filter(v.members(), func(member message.Validator) bool { return slices.Contains(group, member.Name) })
 	if 3*stakeOf(lost) >= v.validators.TotalStake {
 		return

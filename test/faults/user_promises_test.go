@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/node/rpc/message"
 )
 
 const (
@@ -55,12 +54,8 @@ func (c *checker) statement(what string, isTrue func(view) error) {
 	}
 }
 
-// anyNode takes turns among the nodes that are newer than 0.2.0, as long as there is one.
+// anyNode takes turns among the nodes.
 func (c *checker) anyNode(v view, names []string) (nodeView, error) {
-	if len(names) > 1 {
-		names = without(names, []string{c.model.oldNode})
-	}
-
 	name := names[len(c.payments.all)%len(names)]
 	node, responds := v.nodes[name]
 	if !responds {
@@ -95,7 +90,7 @@ func (c *checker) transferIsFinal(v view) error {
 func (c *checker) statusIsTrue(v view) error {
 	names, want := c.coreNames(v), 0
 	if c.model.isStuck(v) {
-		names, want = c.model.informedNodes(v), 1
+		names, want = v.names(), 1
 	}
 	if len(names) == 0 {
 		return nil
@@ -123,8 +118,7 @@ func (c *checker) reasonIsTrue(v view) error {
 	}
 
 	out := c.payments.send(node, 500*time.Millisecond)
-	blamesOther := strings.Contains(out.stderr, "builder rule") || strings.Contains(out.stderr, "are deciding")
-	if blamesOther && slices.Contains(c.model.informedNodes(v), node.Name) {
+	if strings.Contains(out.stderr, "builder rule") || strings.Contains(out.stderr, "are deciding") {
 		return fmt.Errorf("the rule is true, and the chain has no quorum: %v", out)
 	}
 	return nil
@@ -176,16 +170,7 @@ func (c *checker) awaitRest() {
 	c.t.Helper()
 
 	height := c.reader.history.height()
-	c.await("the network is as in its manifest", func(v view) error {
-		// Without staking, nodes up to 0.4.0 make no block only for a new stake to take effect.
-		isPending := func(member message.Validator) bool { return member.Stake != member.EffectiveStake }
-		needsTransfer := !c.model.hasStaking && c.model.releasedNode != ""
-		if needsTransfer && slices.ContainsFunc(v.validators.Validators, isPending) {
-			return errors.Join(errors.New("a stake has changed"), c.transferIsFinal(v))
-		}
-
-		return c.findDifference(v, height)
-	})
+	c.await("the network is as in its manifest", func(v view) error { return c.findDifference(v, height) })
 	clear(c.model.empty)
 	if !c.model.isEdited {
 		return

@@ -182,9 +182,7 @@ func (m *monitor) listFaults() []v1alpha1.FaultStatus {
 			m.t.Fatalf("the list lacks the fault %q: %v", f.text, out)
 		}
 
-		// Only a node of release 0.2.0 starts without its faults.
-		hasGap := m.model.oldNode != "" && listed[i].Gap != ""
-		f.isDoubtful = f.isDoubtful || hasGap || listed[i].State == v1alpha1.FaultRejected
+		f.isDoubtful = f.isDoubtful || listed[i].State == v1alpha1.FaultRejected
 	}
 
 	return listed

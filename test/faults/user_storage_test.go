@@ -19,9 +19,9 @@ const (
 
 func dataDir(node string) string { return fmt.Sprintf(".posnet/%s/%s/data", networkName, node) }
 
-// chooseVolume returns a running node with a small volume; empty: there is none. Release 0.2.0 exits on a full one.
+// chooseVolume returns a running node with a small volume; empty: there is none.
 func chooseVolume(u *user, names []string) string {
-	names = without(filter(names, u.model.runs), []string{u.model.oldNode})
+	names = filter(names, u.model.runs)
 	if len(names) == 0 {
 		return ""
 	}
@@ -137,28 +137,16 @@ func prune(u *user) {
 	heal(u)
 }
 
-// growChain mines, or else lets the chain run at full speed: release 0.2.0 cannot mine.
+// growChain mines up to a height.
 func growChain(u *user, goal uint64) {
 	const blocksPerOrder = 100 // a thousand can take long on a busy host
 
-	if u.model.oldNode != "" {
-		defer rollOut(u, u.model.pace)
-		rollOut(u, fullSpeed)
-	}
-
 	for u.reader.history.height() < goal {
-		height := u.reader.history.height()
 		u.await("the chain grows", func(v view) error {
 			if u.model.core(v) == nil {
 				heal(u)
 			}
-			if u.model.oldNode == "" {
-				return u.shell.try("posnet mine %d", blocksPerOrder).err()
-			}
-			if v.height <= height {
-				return fmt.Errorf("it has %d blocks", v.height)
-			}
-			return nil
+			return u.shell.try("posnet mine %d", blocksPerOrder).err()
 		})
 		u.look()
 	}

@@ -39,7 +39,7 @@ const (
 // TestRandomUser does what the manual offers, in random order. A seed determines the manifest and the choices, but
 // neither the keys nor the timing.
 //
-// Half of the networks include a node of a release from 0.2.0 on. The checker knows only the client API,
+// Half of the networks include a node of the last release. The checker knows only the client API,
 // the output of commands, and its own actions. It requires:
 //
 //   - All nodes report the same hash for a height, and no honest validator is accused.
@@ -59,13 +59,7 @@ func TestRandomUser(t *testing.T) {
 		suitetest.SkipMissing(t, "pkill is missing: install procps")
 	}
 
-	programs := installProgram(t)
-	installNode(t, programs, releasetest.V020)
-	installNode(t, programs, releasetest.V030)
-	installNode(t, programs, releasetest.V040)
-	installNode(t, programs, releasetest.V050)
-	installNode(t, programs, releasetest.V060)
-	installNode(t, programs, releasetest.Latest().Commit)
+	installReleasedNode(t, installProgram(t))
 
 	first := cmp.Or(*seed, 1) // the timing varies each run; make random-user draws new seeds
 
@@ -124,8 +118,9 @@ type user struct {
 	*checker
 	random  *rand.Rand
 	ports   *freeport.Block   // those of the client API, of p2p, of the console and of the metrics
-	release string            // the commit of the release that one node runs; empty: none
 	volumes map[string]string // the newest small volume of each node
+
+	hasReleasedNode bool // one node runs the last release
 }
 
 func newUser(t *testing.T, seed uint64) *user {
@@ -142,12 +137,7 @@ func newUser(t *testing.T, seed uint64) *user {
 	m.addresses.nodes = map[string]string{}
 	u := &user{checker: &checker{monitor: m, refuted: map[string]bool{}}, random: random, ports: ports, volumes: map[string]string{}}
 
-	// The releases take turns, so that even a run of few seeds has all.
-	releases := []string{
-		"", releasetest.V020, releasetest.Latest().Commit, "", releasetest.V030, "", releasetest.V040, "",
-		releasetest.V050, "", releasetest.V060, "",
-	}
-	u.release = releases[seed%uint64(len(releases))]
+	u.hasReleasedNode = seed%2 == 1
 
 	t.Cleanup(func() {
 		os.WriteFile(filepath.Join(sh.dir, "actions.sh"), []byte(strings.Join(sh.script, "\n")), 0o600) // for -artifacts
@@ -228,14 +218,12 @@ func installProgram(t *testing.T) string {
 	return dir
 }
 
-func nodeProgram(commit string) string { return "node-" + commit }
+// releasedProgram is the name of the last release's node in the PATH.
+const releasedProgram = "released-node"
 
-// installNode builds the node of a release into dir, and returns its path.
-func installNode(t *testing.T, dir, commit string) string {
-	path := filepath.Join(dir, nodeProgram(commit))
-	programtest.Program{Path: "go", Dir: releasetest.Source(t, commit)}.MustRun(t, "run", "-trimpath", "-exec", "cp", "./cmd/node", path)
-
-	return path
+func installReleasedNode(t *testing.T, dir string) {
+	build := programtest.Program{Path: "go", Dir: releasetest.Source(t, releasetest.Latest().Commit)}
+	build.MustRun(t, "run", "-trimpath", "-exec", "cp", "./cmd/node", filepath.Join(dir, releasedProgram))
 }
 
 // TestUserKnowsAllCommands fails for a new command or fault, until it is an action or exempt.

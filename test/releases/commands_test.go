@@ -14,7 +14,7 @@ import (
 	"github.com/posnet/posnet/test/await"
 )
 
-// usedCommands has "COMMIT COMMAND" for each command that has run.
+// usedCommands has each command that has run.
 var usedCommands sync.Map
 
 // exemptCommands says why a command is no client of today's nodes.
@@ -44,8 +44,8 @@ func (u *user) commands(t *testing.T) (names []string) {
 
 func (u *user) checkAllCommandsRan(t *testing.T) {
 	for _, name := range u.commands(t) {
-		if _, isUsed := usedCommands.Load(u.commit + " " + name); !isUsed && exemptCommands[name] == "" {
-			t.Errorf("no test runs the command %s of %s: add one, or a reason to exemptCommands", name, u.commit)
+		if _, isUsed := usedCommands.Load(name); !isUsed && exemptCommands[name] == "" {
+			t.Errorf("no test runs the command %s: add one, or a reason to exemptCommands", name)
 		}
 	}
 }
@@ -111,34 +111,20 @@ func (u *user) testVerification(t *testing.T, trusted message.Block) {
 	receiver := decode[struct{ Account types.Account }](t, u.posnet(t, "key new receiver -o json")).Account
 	sent := u.submit(t, "send --from %s --to receiver 431", u.key)
 
-	if r := u.posnet(t, "verify %s -o json", u.network.url); u.verifies(t, r) {
-		r.want(t, id.String())
-	}
+	u.posnet(t, "verify %s -o json", u.network.url).want(t, id.String())
 
 	for _, anchor := range []string{"--network " + id.String(), fmt.Sprintf("--trust %d:%s", trusted.Index, trusted.Hash)} {
-		if u.verifies(t, u.posnet(t, "proof %s --write proof.json %s", sent.ID, anchor)) {
-			u.posnet(t, "proof --check proof.json %s", anchor).want(t, fmt.Sprintf("is in block %d ", sent.Height))
-		}
+		u.posnet(t, "proof %s --write proof.json %s", sent.ID, anchor).want(t)
+		u.posnet(t, "proof --check proof.json %s", anchor).want(t, fmt.Sprintf("is in block %d ", sent.Height))
 	}
 
 	// The state has a proof only in the next block.
-	u.testVerifiedSend(t, id)
-	if r := u.posnet(t, "snapshot save"); u.verifies(t, r) {
-		r.want(t, receiver.String())
-	}
+	u.submit(t, "send --from %s --to dev50 1 --network %s", u.key, id)
+	u.posnet(t, "snapshot save").want(t, receiver.String())
 
 	// The nodes of the copy would be those of the release, so echo replaces them.
-	if u.verifies(t, u.posnet(t, "fork %s --network %s --dir fork --binary echo", u.network.url, id)) {
-		u.run(t, "grep", "-r", receiver.String(), "fork").want(t, "431")
-	}
-}
-
-// testVerifiedSend checks that a payment is final or unknown, but never reported as failed.
-func (u *user) testVerifiedSend(t *testing.T, network types.Hash) {
-	r := u.posnet(t, "send --from %s --to dev50 1 --network %s -o json", u.key, network)
-	if !u.verifies(t, r) {
-		u.resolve(t, r)
-	}
+	u.posnet(t, "fork %s --network %s --dir fork --binary echo", u.network.url, id).want(t)
+	u.run(t, "grep", "-r", receiver.String(), "fork").want(t, "431")
 }
 
 // resolve continues a command whose result is unknown.
@@ -153,10 +139,6 @@ func (u *user) resolve(t *testing.T, r result) {
 }
 
 func (u *user) testMining(t *testing.T) {
-	if !slices.Contains(u.commands(t), "mine") {
-		return
-	}
-
 	before := u.network.status(t).Height
 	mined := decode[struct{ Height uint64 }](t, u.posnet(t, "mine 3 -o json")).Height
 
@@ -166,10 +148,6 @@ func (u *user) testMining(t *testing.T) {
 }
 
 func (u *user) testCheckpoint(t *testing.T) {
-	if !slices.Contains(u.commands(t), "checkpoint") {
-		return
-	}
-
 	u.submit(t, "send --from %s --to label:saved 5", u.key)
 	u.posnet(t, "checkpoint save paid").want(t)
 	u.posnet(t, "checkpoint list").want(t, "paid")
@@ -184,10 +162,6 @@ func (u *user) testCheckpoint(t *testing.T) {
 }
 
 func (u *user) testFault(t *testing.T) {
-	if !slices.Contains(u.commands(t), "fault") {
-		return
-	}
-
 	u.posnet(t, "fault delay 10ms alice --for 1h").want(t)
 	wantEqual(t, "alice has a fault", u.network.status(t).Faults != nil, true)
 
@@ -196,10 +170,6 @@ func (u *user) testFault(t *testing.T) {
 }
 
 func (u *user) testBlock(t *testing.T) {
-	if !slices.Contains(u.commands(t), "block") {
-		return
-	}
-
 	sent := u.submit(t, "send --from %s --to dev50 4817", u.key)
 	block, err := u.network.client.Block(t.Context(), int64(sent.Height), client.BlockArgs{})
 	check(t, err)
@@ -210,10 +180,6 @@ func (u *user) testBlock(t *testing.T) {
 
 // testSet adds only one token of stake, so that the same validators have a quorum.
 func (u *user) testSet(t *testing.T) {
-	if !slices.Contains(u.commands(t), "set") {
-		return
-	}
-
 	firstValidator := func() message.Validator {
 		set, err := u.network.client.Validators(t.Context(), 0)
 		check(t, err)
@@ -281,7 +247,5 @@ func (u *user) testPenalty(t *testing.T, state string) {
 	u.posnet(t, "delegations %s", u.key).want(t, "dave", state)
 	u.posnet(t, "history %s", slash.Validator).want(t, "delegate")
 
-	if slices.Contains(u.commands(t), "events") {
-		u.posnet(t, "events --kind slash --account %s -o json", u.key).want(t, fmt.Sprintf(`"loss": %d`, slash.Loss))
-	}
+	u.posnet(t, "events --kind slash --account %s -o json", u.key).want(t, fmt.Sprintf(`"loss": %d`, slash.Loss))
 }

@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"testing"
 
 	"github.com/posnet/posnet/internal/testkits/suitetest"
@@ -19,11 +18,9 @@ const lastReceiver = "dev99"
 
 // startReaders follows the chain in Go and JavaScript.
 func (u *user) startReaders(t *testing.T) []func() result {
-	knowsProtocol := u.protocolVersion >= u.network.status(t).ProtocolVersion
-
 	return []func() result{
 		u.start(t, u.path("bin/reader"), lastReceiver),
-		u.start(t, "node", u.path("examples/shop/reader.js"), lastReceiver, strconv.FormatBool(knowsProtocol)),
+		u.start(t, "node", u.path("examples/shop/reader.js"), lastReceiver),
 	}
 }
 
@@ -57,11 +54,10 @@ func (u *user) testShop(t *testing.T) {
 }
 
 func (u *user) testNotary(t *testing.T) {
-	check(t, os.WriteFile(filepath.Join(u.home, "contract"), []byte(u.commit), 0o600))
+	check(t, os.WriteFile(filepath.Join(u.home, "contract"), []byte("terms"), 0o600))
 
-	if u.verifies(t, u.run(t, u.path("bin/notary"), "stamp", "contract")) {
-		u.run(t, u.path("bin/notary"), "check", "contract", u.network.status(t).NetworkID.String()).want(t, "contract")
-	}
+	u.run(t, u.path("bin/notary"), "stamp", "contract").want(t)
+	u.run(t, u.path("bin/notary"), "check", "contract", u.network.status(t).NetworkID.String()).want(t, "contract")
 }
 
 func (u *user) testPython(t *testing.T) {

@@ -24,7 +24,6 @@ import (
 type network struct {
 	dir    string
 	url    string // of alice, who never stops
-	nodes  []localnet.Node
 	client *client.Client
 }
 
@@ -48,22 +47,36 @@ func startNetwork(t *testing.T, manifest string, flags ...string) *network {
 
 	var ready localnet.Info
 	check(t, json.NewDecoder(stdout).Decode(&ready))
-	n.url, n.nodes = ready.URL, ready.Nodes
+	n.url = ready.URL
 	n.client = n.dial(t)
 
 	return n
 }
 
-func (n *network) nodeURL(t *testing.T, name string) string {
-	i := slices.IndexFunc(n.nodes, func(node localnet.Node) bool { return node.Name == name })
+// restart returns the address of the node.
+func (n *network) restart(t *testing.T, name string) string {
+	n.posnet(t, "stop "+name)
+
+	var started localnet.Info
+	check(t, json.Unmarshal(n.posnet(t, "start "+name+" -o json"), &started))
+
+	i := slices.IndexFunc(started.Nodes, func(node localnet.Node) bool { return node.Name == name })
 	if i < 0 {
-		t.Fatalf("%s is not in %+v", name, n.nodes)
+		t.Fatalf("%s is not in %+v", name, started.Nodes)
 	}
-	return n.nodes[i].URL
+	return started.Nodes[i].URL
 }
 
-func (n *network) dial(t *testing.T) *client.Client {
-	c, err := client.Dial(t.Context(), n.url, client.Options{})
+// posnet runs the command of this tree, which must succeed. No argument can contain a space.
+func (n *network) posnet(t *testing.T, args string) []byte {
+	t.Helper()
+	return []byte(n.program().MustRun(t, strings.Fields(args)...))
+}
+
+func (n *network) dial(t *testing.T) *client.Client { return dial(t, n.url) }
+
+func dial(t *testing.T, url string) *client.Client {
+	c, err := client.Dial(t.Context(), url, client.Options{})
 	check(t, err)
 	t.Cleanup(c.Close)
 

@@ -15,34 +15,24 @@ import (
 )
 
 // Each step builds on the earlier ones, so a selection of subtests fails.
-func TestClientsOfReleases(t *testing.T) {
+func TestClientsOfRelease(t *testing.T) {
 	suitetest.DependOnSources(t)
 
-	releases := testedReleases()
-	for i := range releases {
-		releases[i].build(t)
-	}
+	r := buildRelease(t)
 	check(t, programtest.Install(t.TempDir()))
 
 	var wg sync.WaitGroup
-	wg.Go(func() { t.Run("staking", func(t *testing.T) { testStakingSample(t, releases) }) })
-	for _, r := range releases {
-		t.Run("dev/"+r.commit, func(t *testing.T) { testDevSample(t, &r) })
-	}
+	wg.Go(func() { t.Run("staking", func(t *testing.T) { testStakingSample(t, r) }) })
+	t.Run("dev", func(t *testing.T) { testDevSample(t, r) })
 	wg.Wait()
 
-	for _, r := range releases {
-		u := user{release: &r, network: &network{dir: t.TempDir()}, home: t.TempDir()}
-		u.checkAllCommandsRan(t)
-	}
+	u := user{release: r, network: &network{dir: t.TempDir()}, home: t.TempDir()}
+	u.checkAllCommandsRan(t)
 }
 
-// testDevSample uses the unchanged sample of a release, which that release must be able to verify.
-func testDevSample(t *testing.T, r *release) {
+// testDevSample uses the unchanged sample of the release.
+func testDevSample(t *testing.T, r release) {
 	n := startNetwork(t, r.sample(t, "dev"))
-	if version := n.status(t).ProtocolVersion; version > r.protocolVersion {
-		t.Fatalf("the sample gets protocol version %d, but its release verifies only %d", version, r.protocolVersion)
-	}
 
 	u := &user{release: r, network: n, home: t.TempDir(), key: "dev1"}
 	u.testWallet(t)
@@ -55,12 +45,10 @@ func testDevSample(t *testing.T, r *release) {
 	u.testControl(t)
 }
 
-// testStakingSample lets all releases use one network. It is their sample with shorter times, and with the settings
-// that all kinds of records need.
-func testStakingSample(t *testing.T, releases []release) {
-	manifest := replaceOnce(t, releases[0].sample(t, "staking"),
+// testStakingSample uses the sample of the release with shorter times, and with the settings that all kinds of records need.
+func testStakingSample(t *testing.T, r release) {
+	manifest := replaceOnce(t, r.sample(t, "staking"),
 		"minBlockInterval: 500ms", "minBlockInterval: 50ms",
-		"devAccounts: {count: 5,", fmt.Sprintf("devAccounts: {count: %d,", len(releases)+1),
 		"epochBlocks: 20", "epochBlocks: 5",
 		"unbondingBlocks: 200", "unbondingBlocks: 15",
 		"windowBlocks: 100, minSignedPercent: 50, slashPercent: 0, jailBlocks: 60",
@@ -69,48 +57,32 @@ func testStakingSample(t *testing.T, releases []release) {
 	n := startNetwork(t, manifest)
 	wantEqual(t, "protocol version", n.status(t).ProtocolVersion, 3)
 
-	var all users
-	var readers []func() result
-	for i, r := range releases {
-		u := &user{release: &r, network: n, home: t.TempDir(), key: fmt.Sprintf("dev%d", i+1)}
-		all = append(all, u)
-		readers = append(readers, u.startReaders(t)...)
-	}
+	u := &user{release: r, network: n, home: t.TempDir(), key: "dev1"}
+	readers := u.startReaders(t)
 
 	// The precommits of dave miss the next block, so its proposer excuses him.
-	newest := all[len(all)-1]
-	newest.posnet(t, "fault delay 60ms dave --for 1h").want(t)
+	u.posnet(t, "fault delay 60ms dave --for 1h").want(t)
 	excusing := n.awaitExcuse(t)
 
-	all.run(t, "wallet", (*user).testWallet)
-	all.run(t, "load", (*user).testLoad)
-	all.run(t, "delegation", (*user).testDelegation)
-	all.run(t, "JavaScript", (*user).testJavaScript)
-	all.run(t, "shop", (*user).testShop)
-	all.run(t, "Python", (*user).testPython)
-	newest.posnet(t, "fault clear").want(t)
+	t.Run("wallet", u.testWallet)
+	t.Run("load", u.testLoad)
+	t.Run("delegation", u.testDelegation)
+	t.Run("JavaScript", u.testJavaScript)
+	t.Run("shop", u.testShop)
+	t.Run("Python", u.testPython)
+	u.posnet(t, "fault clear").want(t)
 
 	// Stake records have one encoding with a commission, and another without.
 	n.apply(t, replaceOnce(t, manifest, "stake: 2700000", "stake: 2700001", "stake: 2300000", "stake: 2300001"))
 	n.awaitEvent(t, message.EventDeposit, message.EventFilter{Validator: "carol"})
 
-	punishDave(t, n, all)
-	all.run(t, "watch", (*user).testWatch)
-	all.run(t, "notary", (*user).testNotary)
-	all.run(t, "verification", func(u *user, t *testing.T) {
-		trusted := excusing
-		if u.protocolVersion < 3 { // it would report the unknown field "excused" before it gets to the version
-			trusted = n.blocks(t)[0]
-		}
-		u.testVerification(t, trusted)
-	})
-	for _, u := range all {
-		if u.protocolVersion >= 3 {
-			u.posnet(t, "proof %s", excusing.Items[0].ID()).want(t, fmt.Sprintf("is in block %d ", excusing.Index))
-		}
-	}
+	punishDave(t, n, u)
+	t.Run("watch", u.testWatch)
+	t.Run("notary", u.testNotary)
+	t.Run("verification", func(t *testing.T) { u.testVerification(t, excusing) })
+	u.posnet(t, "proof %s", excusing.Items[0].ID()).want(t, fmt.Sprintf("is in block %d ", excusing.Index))
 
-	last := newest.submit(t, "mint %s 1", lastReceiver)
+	last := u.submit(t, "mint %s 1", lastReceiver)
 	blocks := n.blocks(t)[:last.Height]
 	checkAllEncodings(t, blocks)
 	for _, wait := range readers {
@@ -118,12 +90,12 @@ func testStakingSample(t *testing.T, releases []release) {
 	}
 }
 
-func punishDave(t *testing.T, n *network, all users) {
+func punishDave(t *testing.T, n *network, u *user) {
 	dave := message.EventFilter{Validator: "dave"}
 
 	n.program().MustRun(t, "stop", "dave")
 	n.awaitEvent(t, message.EventJail, dave)
-	all.run(t, "jail", func(u *user, t *testing.T) { u.testPenalty(t, "jailed") })
+	t.Run("jail", func(t *testing.T) { u.testPenalty(t, "jailed") })
 
 	n.program().MustRun(t, "start", "dave")
 	n.awaitEvent(t, message.EventReturn, dave)
@@ -134,7 +106,7 @@ func punishDave(t *testing.T, n *network, all users) {
 		return err
 	})
 	n.awaitEvent(t, message.EventBan, dave)
-	all.run(t, "ban", func(u *user, t *testing.T) { u.testPenalty(t, "banned") })
+	t.Run("ban", func(t *testing.T) { u.testPenalty(t, "banned") })
 }
 
 // checkAllEncodings checks that the blocks have a record with each type number that this tree decodes.
@@ -152,18 +124,6 @@ func checkAllEncodings(t *testing.T, blocks []message.Block) {
 			t.Errorf("no block has a record with the type number %d: add a step that causes one", number)
 		}
 	}
-}
-
-// users has one user of each release.
-type users []*user
-
-// run runs a step for all users concurrently.
-func (all users) run(t *testing.T, name string, step func(*user, *testing.T)) {
-	var wg sync.WaitGroup
-	for _, u := range all {
-		wg.Go(func() { t.Run(name+"/"+u.commit, func(t *testing.T) { step(u, t) }) })
-	}
-	wg.Wait()
 }
 
 // replaceOnce applies pairs of old and new texts to a sample.

@@ -4,7 +4,6 @@ import { Network, parseAccount, recordId, verifyDoubleSign } from "posnet-client
 
 const network = new Network(process.env.POSNET_URL);
 const last = parseAccount(process.argv[2]);
-const knowsProtocol = process.argv[3] === "true";
 const ids = { follow: [], blocks: [] };
 
 const verifiedTypes = new Set();
@@ -30,7 +29,7 @@ for (let start = 0; start < head; start += 100) {
   const { blocks } = await network.call("blocks", { start, limit, ids: true, times: true });
   for (const item of blocks.flatMap((block) => block.items)) {
     if (item.type !== "signers") ids.blocks.push(recordId(item));
-    if (knowsProtocol) assert.equal(recordId(item), item.id);
+    assert.equal(recordId(item), item.id);
   }
 }
 

@@ -1,6 +1,7 @@
 package releases_test
 
 import (
+	"encoding/json"
 	"fmt"
 	"testing"
 
@@ -8,36 +9,54 @@ import (
 	"github.com/posnet/posnet/internal/testkits/releasetest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/test/await"
+	"github.com/posnet/posnet/verify"
 )
 
-const timedRuleManifest = `apiVersion: posnet.dev/v1alpha1
+// No quorum lacks either pair of validators.
+const mixedManifest = `apiVersion: posnet.dev/v1alpha1
 kind: PosNetwork
-metadata: {name: pace}
+metadata: {name: mixed}
 spec:
   validators: [{name: alice, stake: 1}, {name: bob, stake: 1}, {name: carol, stake: 1}, {name: dave, stake: 1}]
   builder: {when: "idle >= duration('300ms')", interval: 250ms}
   consensus: {minBlockInterval: 1ms}
 `
 
-// Nodes of 0.6.0 notice only at their ticks that the rule is true. Those of 0.7.0 count idle from one origin only.
-func TestTimedRuleNextToRelease(t *testing.T) {
+// Two validators run the last release. Then one of them is upgraded, and one of the others goes back.
+func TestMixedNetwork(t *testing.T) {
 	suitetest.DependOnSources(t)
 	check(t, programtest.Install(t.TempDir()))
 
-	t.Run("0.6.0", func(t *testing.T) { expectTurnsNextTo(t, releasetest.V060) })
-	t.Run("0.7.0", func(t *testing.T) { expectTurnsNextTo(t, releasetest.V070) })
+	oldNode, newNode := releasedNode(t, releasetest.Latest().Commit), currentNode(t)
+	bobsNode, useForBob := switchable(t, newNode)
+	carolsNode, useForCarol := switchable(t, oldNode)
+
+	n := startNetwork(t, mixedManifest, "--node=bob="+bobsNode, "--node=carol="+carolsNode, "--node=dave="+oldNode)
+	expectTurns(t, n)
+
+	useForCarol(newNode)
+	carolsURL := n.restart(t, "carol")
+	useForBob(oldNode)
+	bobsURL := n.restart(t, "bob")
+	expectTurns(t, n)
+
+	for _, url := range []string{carolsURL, bobsURL} {
+		var report verify.Report
+		check(t, json.Unmarshal(n.posnet(t, "verify -o json "+url), &report))
+		if !report.Sound || !report.Complete {
+			t.Errorf("the chain at %s: %+v", url, report)
+		}
+	}
 }
 
-func expectTurnsNextTo(t *testing.T, release string) {
+// expectTurns checks that each validator proposes some of the next blocks, and that hardly any needs a second round.
+func expectTurns(t *testing.T, n *network) {
 	const (
-		blocks = 80
+		blocks = 60
 		// A busy host can stall a node for longer than the grace period. Package engine requires in virtual time that
 		// no turn is lost.
 		maxLostTurns = blocks / 10
 	)
-
-	oldNode := buildNode(t, releasetest.Source(t, release))
-	n := startNetwork(t, timedRuleManifest, "--node=carol="+oldNode, "--node=dave="+oldNode)
 
 	first := n.status(t).Height + 1
 	await.NoError(t, "the blocks", func() error {

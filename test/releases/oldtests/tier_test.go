@@ -1,3 +1,0 @@
-package oldtests_test
-
-import _ "github.com/posnet/posnet/internal/testkits/secondtier"
