@@ -27,7 +27,7 @@ func serveFiles(t *testing.T) string {
 	return server.URL
 }
 
-// releasedFiles returns the files that the nodes of releases serve. They are routes, so they must stay.
+// releasedFiles returns the files that the nodes of releases serve. Delete one only if the manual does not show it.
 func releasedFiles(t *testing.T) []string {
 	t.Helper()
 

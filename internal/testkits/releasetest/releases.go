@@ -57,9 +57,11 @@
 // From cd8aacb8 on, backfilled blocks have their draws, and bookmarks name a block. There is one more kind, with objects like
 // RELEASE-move. In RELEASE-trial, all volumes are lost, and the operator has recorded that loss. A command has requested a
 // reset, which waits because the trial cannot pull the image "mistyped".
+//
+// From 5505d1ea on, the status in RELEASE-hosts and RELEASE-move has executedFrom for each validator.
 package releasetest
 
-// Release is a commit whose interfaces and stored data must keep working.
+// Release is a commit whose stored data must keep opening.
 type Release struct {
 	Commit          string
 	Version         string // as its programs report it
@@ -77,6 +79,7 @@ const (
 	V050   = "9fc12f03" // the last one whose nodes do not backfill, and whose clients know no bookmarks
 	V060   = "1aa9e802" // the last one whose nodes notice only at a tick that time has made their rule true
 	V070   = "cd8aacb8" // the first one whose nodes backfill draws, and whose bookmarks name a block
+	V080   = "5505d1ea" // the last one whose nodes prune by default
 )
 
 // All returns the releases, the oldest first. The tests of this package list the files that a new row needs.
@@ -91,6 +94,7 @@ func All() []Release {
 		{Commit: V050, Version: "0.5.0", ProtocolVersion: 3},
 		{Commit: V060, Version: "0.6.0", ProtocolVersion: 3},
 		{Commit: V070, Version: "0.7.0", ProtocolVersion: 3},
+		{Commit: V080, Version: "0.8.0", ProtocolVersion: 3},
 	}
 }
 

@@ -5,4 +5,4 @@
 cp "$testdata/hosts_test.go" "$work/source/controllers/write_hosts_test.go"
 POSNET_TEST_FULL=1 go test -C "$work/source" -trimpath -vet=off -count=1 ./controllers -run '^TestWriteHosts$' -objects "$PWD/objects.json"
 
-jq -e 'any(.[]; .kind == "PosNetwork" and all(.status.validatorStatuses[]; .host))' objects.json
+jq -e 'any(.[]; .kind == "PosNetwork" and all(.status.validatorStatuses[]; .host and .executedFrom))' objects.json

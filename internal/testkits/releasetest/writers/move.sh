@@ -6,3 +6,4 @@ cp "$testdata/move_test.go" "$work/source/controllers/write_move_test.go"
 POSNET_TEST_FULL=1 go test -C "$work/source" -trimpath -vet=off -count=1 ./controllers -run '^TestWriteMove$' -objects "$PWD/objects.json"
 
 jq -e '[.[].metadata | select(.deletionTimestamp).name] == ["data-alpha-dave-0"]' objects.json
+jq -e 'any(.[]; .kind == "PosNetwork" and all(.status.validatorStatuses[]; .executedFrom))' objects.json
