@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"go/types"
-	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
@@ -18,7 +17,7 @@ const (
 	packagesFile = "packages.gz"
 	featuresFile = "features.tsv"
 
-	// exceptionsFile is optional and written by hand. It lists accepted messages, with comments that say why.
+	// exceptionsFile is optional and written by hand. readExceptions describes it.
 	exceptionsFile = "exceptions.txt"
 )
 
@@ -85,8 +84,8 @@ func readBaseline(dir string) (*surface, error) {
 		return nil, err
 	}
 
-	exceptions, err := readLines(filepath.Join(dir, exceptionsFile))
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+	exceptions, err := readExceptions(filepath.Join(dir, exceptionsFile))
+	if err != nil {
 		return nil, err
 	}
 	return &surface{filepath.Base(dir), packages, parseFeatures(lines), exceptions}, nil

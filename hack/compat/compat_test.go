@@ -91,6 +91,7 @@ func TestGoAPI(t *testing.T) {
 
 	checkChanges(t, text, readPackages, map[string]change{
 		"new function":     {"func Dial", "func Close() {}; func Dial", ""},
+		"new package":      {"package client", "package extra; func New() {}; package client", ""},
 		"new field":        {"private int", "Verbose bool", ""},
 		"package":          {"package client", "package other", "package client: removed"},
 		"function":         {"Dial", "Connect", "Dial: removed"},
@@ -188,10 +189,28 @@ func TestRoutes(t *testing.T) {
 
 func TestExceptions(t *testing.T) {
 	releases := record(t, &surface{features: features{"metric a": nil, "metric b": nil}})
-	must(t, os.WriteFile(filepath.Join(releases, "v1", exceptionsFile), []byte("metric a: removed\n"), 0o644))
+	must(t, os.WriteFile(filepath.Join(releases, "v1", exceptionsFile), []byte("# No page shows it.\nmetric a: removed\n"), 0o644))
 
 	checkVerdict(t, releases, &surface{features: features{"metric b": nil}}, "")
 	checkVerdict(t, releases, &surface{}, "metric b: removed")
+}
+
+func TestExceptionsNeedAReason(t *testing.T) {
+	for text, isValid := range map[string]bool{
+		"# Users gain speed.\r\n# It was slow.\r\nmetric a: removed\r\nmetric b: removed\r\n": true,
+		"# A title.\n\n# No page shows it.\nmetric a: removed\n":                              true,
+		"metric a: removed\n":                                           false,
+		"# It was ugly.\nmetric a: removed\n":                           false,
+		"# Users gain\nmetric a: removed\n":                             false,
+		"# No page shows it.\nmetric a: removed\n\nmetric b: removed\n": false,
+	} {
+		releases := record(t, &surface{})
+		must(t, os.WriteFile(filepath.Join(releases, "v1", exceptionsFile), []byte(text), 0o644))
+
+		if _, err := readBaselines(releases); (err == nil) != isValid {
+			t.Errorf("%q gives the error %v", text, err)
+		}
+	}
 }
 
 func TestMissingBaseline(t *testing.T) {

@@ -1,17 +1,16 @@
-// Command compat checks that a source tree keeps the interfaces of the releases: Go API, npm and Python packages,
-// commands with their flags and JSON output, CRD fields, keys of labels and annotations, chart values, metrics,
-// operations and routes. It also checks that the tree adds none without a reason. It runs in its own directory:
+// Command compat checks that a source tree keeps the interfaces of the last release: the Go packages in
+// promisedPackages, the npm and Python packages, commands with their flags and JSON output, CRD fields, keys of labels
+// and annotations, chart values, metrics, operations and routes. It runs in its own directory:
 //
 //	go run -C hack/compat .                            # the same as "make compat"
 //	go run -C hack/compat . -source DIR -record NAME   # writes releases/NAME
 //
-// Each release has kept the interfaces of the one before it, so the baseline of the latest stands for all.
-//
 // # What fails
 //
-// Any removal fails, and so do these changes:
+// Additions pass. Any removal fails, and so do these changes:
 //
-//   - Exported Go names, with the internal types that they expose: what apidiff calls incompatible, or another JSON name.
+//   - Exported Go names, with the types of other packages that they expose: what apidiff calls incompatible, or
+//     another JSON name.
 //   - The npm package: a type that loses an alternative, a member that is no longer optional, or a new required parameter.
 //   - The Python package: a parameter or dataclass field that moves, becomes required, or can no longer be passed by
 //     position or by name. Also a lost base class, another kind of member, or another scope of a pytest fixture.
@@ -21,10 +20,8 @@
 //   - Metrics: another type, or a removed label.
 //   - Operations and routes: a newly required argument.
 //
-// The file exceptions.txt of a baseline lists accepted messages, each with its reason.
-//
-// An addition fails, too, unless additions.txt lists it. That includes a new argument, label, column, short name or
-// value of an enum. An entry that covers no addition fails, so that the list is empty again after each release.
+// The file exceptions.txt of a baseline lists accepted messages. Each names what users gain, or says that no page of the
+// manual or the help shows the name.
 //
 // # Sources
 //
@@ -47,8 +44,6 @@
 // The check does not see behavior, positional arguments, CEL rules, or the defaults of flags and chart values. It cannot
 // tell whether a pattern has become wider. It does not guard the values of labels and annotations, or which objects
 // have them. It also misses the keys of other maps, the attributes of log lines, and the content of a test's "apply".
-//
-// A server does not list its routes, so the check finds a new route only if it is that of an operation.
 //
 // In Python, it does not compare type hints, default values, or what a fixture returns.
 //

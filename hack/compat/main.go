@@ -12,7 +12,6 @@ import (
 	"os/signal"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 )
 
@@ -71,24 +70,19 @@ func run() error {
 	if err != nil {
 		return err
 	}
-	allowed, err := readAdditions(additionsFile)
-	if err != nil {
-		return err
-	}
 
 	for prefix, isRead := range map[string]bool{"npm ": *withNPM, "python ": *withPython} {
 		if !isRead {
 			omitFeatures(releases, prefix)
-			allowed = slices.DeleteFunc(allowed, func(name string) bool { return strings.HasPrefix(name, prefix) })
 		}
 	}
 
-	return errors.Join(check(os.Stdout, releases, tree), checkAdditions(os.Stdout, releases[0], tree, allowed))
+	return check(os.Stdout, releases, tree)
 }
 
 // readTree returns the interfaces of a source tree. It builds the programs into the directory work.
 func readTree(ctx context.Context, source, work string) (*surface, error) {
-	packages, err := publicPackages(ctx, source)
+	packages, err := loadPromisedPackages(ctx, source)
 	if err != nil {
 		return nil, err
 	}
@@ -123,7 +117,8 @@ func check(out io.Writer, releases []*surface, tree *surface) error {
 	}
 
 	if count > 0 {
-		return errors.New("the tree breaks a release: keep the old form next to the new one, and deprecate it")
+		return fmt.Errorf("the tree breaks a release: undo the change, or list it with its reason in hack/compat/%s/COMMIT/%s",
+			releasesDir, exceptionsFile)
 	}
 	return nil
 }

@@ -21,7 +21,7 @@ var (
 	textExtensions = []string{".yaml", ".yml", ".tpl", ".txt", ".json", ".js", ".mjs", ".py", ".sh"}
 )
 
-// The page also has the keys of all releases, because "make compat" keeps them in the sources.
+// The page also has the keys of the last release, because "make compat" keeps them in the sources.
 func TestPageListsAllMetadataKeys(t *testing.T) {
 	const root = "../.."
 

@@ -8,7 +8,6 @@ import (
 	"go/types"
 	"io"
 	"os"
-	"slices"
 	"strings"
 
 	"golang.org/x/exp/apidiff"
@@ -16,11 +15,15 @@ import (
 
 const modulePrefix = "github.com/posnet/posnet/"
 
-// publicPackages returns the packages that export something to other modules. Their types come from the export data
-// in the build cache.
-func publicPackages(ctx context.Context, source string) (map[string]*types.Package, error) {
-	const libraries = `{{if and .GoFiles (ne .Name "main")}}{{.ImportPath}} {{.Export}}{{end}}`
-	text, err := output(ctx, "go", "list", "-C", source, "-buildvcs=false", "-export", "-f", libraries, "./...")
+// promisedPackages are the Go packages that the manual shows to users. All others may move or go.
+var promisedPackages = []string{
+	"./client", "./client/light", "./posnettest", "./node/types", "./node/rpc/message", "./node/genesis", "./api/v1alpha1",
+}
+
+// loadPromisedPackages returns the packages by import path. Their types come from the export data in the build cache.
+func loadPromisedPackages(ctx context.Context, source string) (map[string]*types.Package, error) {
+	args := []string{"list", "-C", source, "-buildvcs=false", "-export", "-f", "{{.ImportPath}} {{.Export}}"}
+	text, err := output(ctx, "go", append(args, promisedPackages...)...)
 	if err != nil {
 		return nil, err
 	}
@@ -33,24 +36,16 @@ func publicPackages(ctx context.Context, source string) (map[string]*types.Packa
 	open := func(path string) (io.ReadCloser, error) { return os.Open(exportFiles[path]) }
 	loader := importer.ForCompiler(token.NewFileSet(), "gc", open)
 
-	public := map[string]*types.Package{}
+	packages := map[string]*types.Package{}
 	for path := range exportFiles {
-		if isInternal(path) {
-			continue
-		}
-
-		p, err := loader.Import(path)
-		if err != nil {
+		if packages[path], err = loader.Import(path); err != nil {
 			return nil, fmt.Errorf("load %s: %w", path, err)
 		}
-		if slices.ContainsFunc(p.Scope().Names(), token.IsExported) {
-			public[path] = p
-		}
 	}
-	return public, nil
+	return packages, nil
 }
 
-// packageChanges returns the changes of public packages, and of the types that they expose. It can return a change
+// packageChanges returns the changes of promised packages, and of the types that they expose. It can return a change
 // several times.
 func packageChanges(release, tree map[string]*types.Package) []apidiff.Change {
 	var all []apidiff.Change
@@ -68,7 +63,9 @@ func packageChanges(release, tree map[string]*types.Package) []apidiff.Change {
 		}
 	}
 	for both := range exposed.types {
-		followMove(both)
+		if isPromised := release[both.old.Path()] != nil; !isPromised {
+			followMove(both)
+		}
 	}
 
 	for path, old := range release {
@@ -78,12 +75,6 @@ func packageChanges(release, tree map[string]*types.Package) []apidiff.Change {
 		}
 
 		report(old, apidiff.Changes(old, tree[path]).Changes...)
-	}
-
-	for path, current := range tree {
-		if release[path] == nil {
-			report(current, apidiff.Change{Message: "added", Compatible: true})
-		}
 	}
 
 	for both, byPlace := range exposed.types {
@@ -100,12 +91,10 @@ func packageChanges(release, tree map[string]*types.Package) []apidiff.Change {
 	return all
 }
 
-func isInternal(path string) bool { return strings.Contains(path+"/", "/internal/") }
-
-// followMove gives an internal package of a release its current path. No program can depend on that path, but apidiff
-// compares it.
+// followMove gives a package of a release its current path. apidiff compares paths, but a program that imports only
+// promised packages depends on no other one.
 func followMove(p pair[*types.Package]) {
-	if isInternal(p.old.Path()) && p.old.Name() == p.current.Name() && p.old.Path() != p.current.Path() {
+	if p.old.Name() == p.current.Name() && p.old.Path() != p.current.Path() {
 		*p.old = *types.NewPackage(p.current.Path(), p.current.Name())
 	}
 }

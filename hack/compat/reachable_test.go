@@ -189,9 +189,9 @@ func TestTypeOutsideOfAPartialBaseline(t *testing.T) {
 	checkVerdict(t, releases, readPackages(t, strings.ReplaceAll(text, "Height", "Head")), "Status.Height: removed")
 }
 
-func TestMovedInternalPackage(t *testing.T) {
+func TestMovedPackage(t *testing.T) {
 	const text = hiddenPackages + "func Find(deep.Entry) *pool.State {}"
-	releases := record(t, readPackages(t, text))
+	releases := record(t, readPackagesAt(t, text, "node/deep")) // not internal, but not promised either
 
 	for name, c := range map[string]change{
 		"only moved": {},
