@@ -7,8 +7,11 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"testing/synctest"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/posnet/posnet/internal/testkits/windowsfstest"
 )
 
 var errCrashed = errors.New("the process is dead")
@@ -126,6 +129,35 @@ func TestResetChecksBeforeItDeletes(t *testing.T) {
 			t.Errorf("with %s: files %v, error %v", obstacle, got, err)
 		}
 		d.Close()
+	}
+}
+
+// Windows cannot delete an open file. Only a log may then stay: old data would join the new chain.
+func TestResetWithAnOpenFileOnWindows(t *testing.T) {
+	for opened, mayStay := range map[string]bool{"a/node.log": true, "a/data/chain/1": false, "a/keys.json": false} {
+		synctest.Test(t, func(t *testing.T) {
+			d := openWith(t, t.TempDir(), oldNetwork)
+			defer d.Close()
+
+			d.disk = windowsfstest.New(vfs.Default)
+			viewer, err := d.disk.Open(d.join(opened))
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			_, err = d.Replace(newNetwork.write, func() {})
+			if hasNewChain := readTree(d)["genesis.json"] == "new"; (err == nil) != mayStay || hasNewChain != mayStay {
+				t.Errorf("with %s open: files %v, error %v", opened, readTree(d), err)
+			}
+
+			want := newNetwork
+			if mayStay {
+				want = merged(newNetwork, tree{opened: "old"})
+			}
+			if err := errors.Join(viewer.Close(), d.finishReset()); err != nil || !maps.Equal(readTree(d), want) {
+				t.Errorf("once %s is closed: files %v, error %v", opened, readTree(d), err)
+			}
+		})
 	}
 }
 

@@ -14,6 +14,9 @@ import (
 	"github.com/posnet/posnet/internal/basics/processgroup"
 )
 
+// canTerminate reports whether this system can ask another program to stop. It is a variable for the test of Windows.
+var canTerminate = runtime.GOOS != "windows"
+
 // Program is another build of cmd/node, or a script that runs one. It can be that of an earlier release, so it
 // gets only flags and signals.
 type Program struct {
@@ -41,7 +44,7 @@ func (p Program) Run(ctx context.Context, dir string, stderr *logs.StderrWriter,
 	onStart(cmd.Process.Pid)
 
 	var stop func()
-	if runtime.GOOS != "windows" {
+	if canTerminate {
 		stop = func() { group.Signal(syscall.SIGTERM) }
 	}
 	if wait(ctx, cmd, watchExit(cmd), stderr, stop, func() { group.Signal(os.Kill) }) {

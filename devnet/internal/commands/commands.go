@@ -39,7 +39,7 @@ type Supervisor interface {
 	Apply(*v1alpha1.PosNetworkSpec) error
 	Reset(supervisor.NewChain) error
 	Revert(name string) (localnet.Checkpoint, error)
-	CopyTo(*checkpoint.Draft) (copied watch.Network, hasRestarted bool, err error)
+	CopyTo(supervisor.Draft) (copied watch.Network, hasRestarted bool, err error)
 }
 
 // nodeAccess has the requests that commands send to the nodes themselves.

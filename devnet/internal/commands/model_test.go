@@ -139,7 +139,7 @@ func (m *model) Revert(name string) (c localnet.Checkpoint, err error) {
 	return c, err
 }
 
-func (m *model) CopyTo(*checkpoint.Draft) (copied watch.Network, hasRestarted bool, err error) {
+func (m *model) CopyTo(supervisor.Draft) (copied watch.Network, hasRestarted bool, err error) {
 	err = m.change(func() {})
 	return m.State().Network, false, err
 }

@@ -3,13 +3,17 @@
 package drivertest
 
 import (
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"syscall"
 	"testing"
 
+	"github.com/posnet/posnet/devnet/internal/suspend"
 	"github.com/posnet/posnet/devnet/state"
+	"github.com/posnet/posnet/internal/localnet/checkpoint"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/test/await"
 )
@@ -52,4 +56,80 @@ func TestSaveKeepsBusyProcesses(t *testing.T) {
 	}
 	awaitWrite()
 	s.revert("busy")
+}
+
+// scriptedDraft returns one result for each copy, and records the state of a process during each.
+type scriptedDraft struct {
+	results []error
+	state   func() string
+	states  []string
+}
+
+func (d *scriptedDraft) CopyAtRest() error {
+	d.states = append(d.states, d.state())
+	if len(d.states) > len(d.results) {
+		return errors.New("one copy too many")
+	}
+	return d.results[len(d.states)-1]
+}
+
+// Only the last copy counts. If the nodes never rest, it must be made after their kill and before their next start.
+func TestCopyFallsBackToARestart(t *testing.T) {
+	busy, full := checkpoint.ErrBusy, errors.New("the disk is full")
+
+	for name, tt := range map[string]struct {
+		canSuspend bool // false on Windows and in the container image
+		results    []error
+		want       []string
+	}{
+		"at rest":                  {true, []error{nil}, []string{"running"}},
+		"a failure":                {true, []error{full}, []string{"running"}},
+		"busy":                     {true, []error{busy, nil}, []string{"running", "suspended"}},
+		"busy while suspended":     {true, []error{busy, busy, nil}, []string{"running", "suspended", "ended"}},
+		"no suspension":            {false, []error{busy, nil}, []string{"running", "ended"}},
+		"a failure after the kill": {false, []error{busy, full}, []string{"running", "ended"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := supervise(t, twoValidators, stubs(t))
+			s.must(s.Stop("b"))
+			before := s.awaitPIDs()
+
+			isSuspended := false
+			s.Suspend = func(processes []suspend.Process, f func() error) error {
+				if !tt.canSuspend {
+					return suspend.ErrUnavailable
+				}
+
+				isSuspended = len(processes) == 1 && processes[0] == suspend.Process{PID: before[0], HasOwnGroup: true}
+				defer func() { isSuspended = false }()
+				return suspend.During(processes, f)
+			}
+
+			draft := &scriptedDraft{results: tt.results, state: func() string {
+				switch {
+				case s.State().Processes[0].IsSupervised && syscall.Kill(before[0], 0) != nil:
+					return "started again"
+				case syscall.Kill(before[0], 0) != nil:
+					return "ended"
+				case isSuspended:
+					return "suspended"
+				}
+				return "running"
+			}}
+
+			_, hasRestarted, err := s.CopyTo(draft)
+			if last := tt.results[len(tt.results)-1]; !errors.Is(err, last) || !slices.Equal(draft.states, tt.want) {
+				t.Errorf("got the error %v after copies of the node when it was %q, want %v and %q", err, draft.states, last, tt.want)
+			}
+
+			wantRestart := slices.Contains(tt.want, "ended")
+			after := s.awaitPIDs()
+			if hasRestarted != wantRestart || slices.Equal(after, before) == wantRestart {
+				t.Errorf("the processes were %v and are %v, and a restart is reported: %v", before, after, hasRestarted)
+			}
+			if now := s.State().Processes; !now[0].IsSupervised || now[1].IsSupervised {
+				t.Errorf("want only the first validator to run, got %+v", now)
+			}
+		})
+	}
 }

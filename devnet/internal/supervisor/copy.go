@@ -9,17 +9,20 @@ import (
 	"github.com/posnet/posnet/internal/localnet/checkpoint"
 )
 
+// Draft is the part of checkpoint.Draft that copies the files of a network.
+type Draft interface{ CopyAtRest() error }
+
 // CopyTo fills the draft of a checkpoint, and returns the network as it was copied.
 //
 // If the nodes never rest, it suspends them all, so that none misses a block. That is short, because the first attempt has copied
 // most files. A restart is the last resort, because it ends their connections and empties their pools.
-func (s *Supervisor) CopyTo(draft *checkpoint.Draft) (copied watch.Network, hasRestarted bool, err error) {
+func (s *Supervisor) CopyTo(draft Draft) (copied watch.Network, hasRestarted bool, err error) {
 	err = s.exclusive(func() error {
 		copied = s.State().Network
 
 		err := draft.CopyAtRest()
 		if errors.Is(err, checkpoint.ErrBusy) {
-			err = suspend.During(s.runningProcesses(), draft.CopyAtRest)
+			err = s.Suspend(s.runningProcesses(), draft.CopyAtRest)
 		}
 
 		hasRestarted = errors.Is(err, checkpoint.ErrBusy) || errors.Is(err, suspend.ErrUnavailable)

@@ -17,6 +17,7 @@ import (
 	"github.com/posnet/posnet/devnet/internal/plan"
 	"github.com/posnet/posnet/devnet/internal/ports"
 	"github.com/posnet/posnet/devnet/internal/stored"
+	"github.com/posnet/posnet/devnet/internal/suspend"
 	"github.com/posnet/posnet/devnet/logs"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/devnet/state"
@@ -56,6 +57,9 @@ type Records struct {
 // Supervisor runs a network. Its methods are safe for concurrent use.
 type Supervisor struct {
 	Records
+	// Suspend is suspend.During. Tests replace it, to act as a host that cannot suspend processes.
+	Suspend func([]suspend.Process, func() error) error
+
 	logFile  *logs.File
 	launcher *launcher
 	isClosed atomic.Bool
@@ -99,6 +103,7 @@ func Start(o Options) (*Supervisor, error) {
 	r := NewRecords(o, dir, logFile)
 	relays := ports.NewRelays(o.OnConnect)
 	s := &Supervisor{Records: r, logFile: logFile, launcher: newLauncher(o, r, relays), stopReconciler: func() {}}
+	s.Suspend = suspend.During
 	s.planner = &planner{options: o, journal: r.Journal, ports: ports.NewAllocator(o.Ports), relays: relays}
 
 	if err := stored.WriteGitignore(dir); err != nil {

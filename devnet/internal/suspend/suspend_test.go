@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"syscall"
 	"testing"
 
@@ -78,6 +79,18 @@ func TestEachEndContinues(t *testing.T) {
 				t.Errorf("got the error %v", err)
 			}
 		})
+	}
+}
+
+// Without a watchdog, a kill of this process would leave the others stopped forever.
+func TestNothingStopsWithoutAShell(t *testing.T) {
+	defer func(path string) { shell = path }(shell)
+	shell = filepath.Join(t.TempDir(), "missing")
+
+	node := startSleeper(t, 0)
+	err := During([]Process{{PID: node}}, func() error { return errors.New("the function was called") })
+	if !errors.Is(err, ErrUnavailable) || isStopped(node) {
+		t.Errorf("got the error %v, and the process is stopped: %v", err, isStopped(node))
 	}
 }
 

@@ -9,6 +9,9 @@ import (
 	"syscall"
 )
 
+// shell is a variable for the test of the container image, which has none.
+var shell = "/bin/sh"
+
 // watchdogScript continues its arguments when its input ends, which happens if posnet itself is killed. A stopped node could
 // not notice that its parent is gone, and would keep its ports forever.
 const watchdogScript = `trap '' HUP INT TERM; read line; for target; do kill -CONT "$target"; done`
@@ -56,7 +59,7 @@ func signalAll(targets []int, signal syscall.Signal) {
 }
 
 func startWatchdog(targets []int) (stop func(), err error) {
-	watchdog := exec.Command("/bin/sh", "-c", watchdogScript, "sh")
+	watchdog := exec.Command(shell, "-c", watchdogScript, "sh")
 	watchdog.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // it must survive the kill of posnet's group
 	for _, target := range targets {
 		watchdog.Args = append(watchdog.Args, strconv.Itoa(target))

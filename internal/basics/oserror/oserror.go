@@ -19,11 +19,13 @@ type AddressInUseError string
 func (e AddressInUseError) Error() string { return string(e) }
 
 // IsAddressInUse reports whether listening failed because the port is taken.
-func IsAddressInUse(err error) bool {
+func IsAddressInUse(err error) bool { return isAddressInUse(err, runtime.GOOS) }
+
+func isAddressInUse(err error, system string) bool {
 	if errors.As(err, new(AddressInUseError)) {
 		return true
 	}
-	if runtime.GOOS == "windows" {
+	if system == "windows" {
 		return errors.Is(err, wsaeaddrinuse) || errors.Is(err, wsaeacces)
 	}
 

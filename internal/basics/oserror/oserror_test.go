@@ -2,6 +2,8 @@ package oserror
 
 import (
 	"net"
+	"os"
+	"syscall"
 	"testing"
 )
 
@@ -15,6 +17,17 @@ func TestIsAddressInUse(t *testing.T) {
 	for address, want := range map[string]bool{l.Addr().String(): true, "127.0.0.1:99999": false} {
 		if _, err := net.Listen("tcp", address); IsAddressInUse(err) != want {
 			t.Errorf("IsAddressInUse(%v) is not %v", err, want)
+		}
+	}
+}
+
+func TestNumbersOfWindows(t *testing.T) {
+	const inUse, denied, notAvailable = 10048, 10013, 10049
+
+	for number, want := range map[syscall.Errno]bool{inUse: true, denied: true, notAvailable: false} {
+		err := &net.OpError{Op: "listen", Err: os.NewSyscallError("bind", number)}
+		if isAddressInUse(err, "windows") != want || isAddressInUse(err, "linux") {
+			t.Errorf("error %d: want %v on Windows, and false on Linux", number, want)
 		}
 	}
 }

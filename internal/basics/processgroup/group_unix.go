@@ -16,6 +16,9 @@ type Group struct {
 	process  *os.Process // instead of both, if the command has no group of its own
 }
 
+// shell is a variable for the test of the container image, which has none.
+var shell = "/bin/sh"
+
 // watchdogScript kills its own process group when its input ends, which happens if posnet itself is killed.
 const watchdogScript = `trap '' HUP INT TERM; read line; kill -s KILL 0`
 
@@ -37,7 +40,7 @@ func StartInteractive(command *exec.Cmd) (*Group, error) {
 
 // Start starts a command in a new group, which the caller must close. It does not receive the Ctrl-C of the terminal.
 func Start(command *exec.Cmd) (*Group, error) {
-	g := &Group{watchdog: exec.Command("/bin/sh", "-c", watchdogScript)}
+	g := &Group{watchdog: exec.Command(shell, "-c", watchdogScript)}
 	g.watchdog.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	input, err := g.watchdog.StdinPipe()
 	if err != nil {

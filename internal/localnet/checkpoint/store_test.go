@@ -134,6 +134,19 @@ func TestRevertWithAndWithoutHardLinks(t *testing.T) {
 	}
 }
 
+// On Windows, a running node keeps others from reading its lock files.
+func TestLockFilesAreNotCopied(t *testing.T) {
+	s := newStore(t)
+	draft, err := s.Begin("")
+	check(t, err)
+	check(t, draft.CopyAtRest())
+
+	tree{"a/data/LOCK": "", "a/data/chain/LOCK": ""}.write(t, s)
+	if wasCurrent, err := draft.update(); !wasCurrent || err != nil {
+		t.Errorf("the draft has taken the lock files: %v", err)
+	}
+}
+
 func TestEachChangeNeedsAnotherPass(t *testing.T) {
 	s := newStore(t)
 	draft, err := s.Begin("")
