@@ -48,7 +48,7 @@ func (a *Account) Sign(r *types.Record) *types.Record {
 	r.Nonce = a.nonce
 	a.nonce++
 	a.mu.Unlock()
-	r.Time = types.TimeOf(time.Now())
+	r.Time = types.TimeOf(time.Now()).RoundUp()
 	return r.Sign(a.network, a.key)
 }
 

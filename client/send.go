@@ -28,6 +28,10 @@ const (
 // canceled it.
 var ErrDroppedByNode = errors.New("a node has dropped it, but another one may still include it")
 
+// errWrongSignature keeps a damaged copy from being reported as dropped, although the original may be in a block.
+var errWrongSignature = errors.New("the pending record is damaged, because its signature is wrong: " +
+	"look for the payment in the history of its sender")
+
 // Outcome is the result of sending a record.
 type Outcome struct {
 	State   OutcomeState `json:"state"`
@@ -36,14 +40,6 @@ type Outcome struct {
 	Index   uint32       `json:"index"`            // committed: position in the block
 	Reason  string       `json:"reason,omitempty"` // dropped, unknown: why
 	Pending Pending      `json:"pending,omitzero"` // unknown, pooled: the argument of Resolve
-}
-
-// Pending is a record whose outcome is not known yet. It can be stored as JSON, and contains no secret.
-type Pending struct {
-	NetworkID types.Hash    `json:"networkId"`
-	Height    uint64        `json:"height"` // no block up to this height has the record, or uses its nonce
-	Record    *types.Record `json:"record"`
-	Reverts   uint32        `json:"reverts,omitempty"` // of the network when the record was made
 }
 
 // SendOptions are the options of Send, Submit and Resolve. The functions run in the caller's goroutine.
@@ -127,7 +123,7 @@ func (s *submission) send(ctx context.Context, record *types.Record) (Outcome, e
 
 // Resolve continues to wait for a record after Send or Submit has ended, with the results of Send. It sends the same bytes
 // again if needed, and never signs them with another nonce, so it is safe to repeat. Without SendOptions.Key it
-// cannot cancel a record that a node has dropped, whose outcome stays unknown.
+// cannot cancel a record that a node has dropped, whose outcome stays unknown. So does that of a damaged copy.
 func (n *Network) Resolve(ctx context.Context, p Pending, o SendOptions) (Outcome, error) {
 	if p.Record == nil || p.Record.ID().IsZero() {
 		err := errors.New("nothing to resolve: pass the Pending of an unknown outcome, or of SendOptions.OnPending")
@@ -140,6 +136,9 @@ func (n *Network) Resolve(ctx context.Context, p Pending, o SendOptions) (Outcom
 	}
 	if err := s.setSigner(p.Record); err != nil {
 		return s.giveUp(err)
+	}
+	if s.isSigned && !types.VerifySignature(s.signer, p.Record.SignBytes(p.NetworkID), p.Record.Signature) {
+		return s.giveUp(errWrongSignature)
 	}
 
 	return s.run(ctx)

@@ -98,7 +98,7 @@ func verifySnapshot(g *genesis.Genesis, tracker *validation.ValidatorTracker, pr
 
 func newSnapshot(g *genesis.Genesis, state *ledger.State, head validation.Head) (*genesis.Snapshot, error) {
 	s := &genesis.Snapshot{
-		Origin:   genesis.Origin{Name: g.Name, Network: g.Network(), Height: head.Height, Hash: head.Hash, Time: head.Time},
+		Origin:   genesis.Origin{Name: g.Name, Network: g.Network(), Height: head.Height, Hash: head.Hash, Time: head.Time.RoundUp()},
 		Accounts: state.AccountsWithStake(),
 	}
 	return s, s.CheckSize()

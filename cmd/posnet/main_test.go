@@ -62,6 +62,7 @@ func runScripts(t *testing.T, dir string) {
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"occupy": occupyPort, "freeport": freePort, "await": awaitCommand, "follow": followAdvice, "wscall": requestOverSocket,
 			"forge": forgeChain, "damage": corruptFile, "tamper": serveTamperingProxy, "fakenode": serveFakeNode, "replace": replaceInFile,
+			"floatsafe": survivesFloat,
 		},
 	})
 }

@@ -149,3 +149,23 @@ func TestGenesisTimeOfCopy(t *testing.T) {
 		t.Errorf("the genesis has the time %s, want %s", got, in.Snapshot.Time)
 	}
 }
+
+// A clock and the snapshot of an earlier release have nanoseconds.
+func TestTimesOfNewGenesisAreRoundedUp(t *testing.T) {
+	in := input(spec(func(*v1alpha1.PosNetworkSpec) {}))
+	whole := in.Time.RoundUp()
+	in.Time = whole + 1
+
+	for _, saved := range []types.Time{whole.Add(-time.Minute), whole.Add(time.Minute)} {
+		in.Snapshot = &genesis.Snapshot{Origin: genesis.Origin{Name: "original", Time: saved + 1}}
+		topo, err := topology.New(in)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		g := topo.Genesis
+		if g.Origin.Time != saved.Add(time.Microsecond) || g.Time != max(whole, saved).Add(time.Microsecond) {
+			t.Errorf("at %s, a snapshot of %s gives a genesis of %s with an origin of %s", in.Time, saved+1, g.Time, g.Origin.Time)
+		}
+	}
+}

@@ -176,12 +176,16 @@ func newGenesis(in Input, validators []Validator) (*genesis.Genesis, error) {
 		Authority: in.Authority,
 		Params:    rules,
 	}
+	if in.Existing == nil {
+		g.Time = g.Time.RoundUp()
+	}
 	if in.Snapshot != nil {
 		origin := in.Snapshot.Origin
 		origin.Snapshot = in.Spec.Ledger.Snapshot
 		if in.Restore && origin.Snapshot != "" {
 			origin.Snapshot = replacedSnapshot + origin.Snapshot
 		}
+		origin.Time = origin.Time.RoundUp()
 		g.Origin = &origin
 		g.Time = max(g.Time, origin.Time) // the clock may be behind: see unsigned records in package ledger
 	}

@@ -46,7 +46,7 @@ func (n *network) sendLoad() {
 
 		for _, record := range r.Records {
 			if record.Time == 0 { // a mint, which the client API would complete
-				record.Time = types.TimeOf(now)
+				record.Time = types.TimeOf(now).RoundUp()
 				record.Finalize()
 			}
 		}

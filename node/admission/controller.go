@@ -151,7 +151,7 @@ func (c *Controller) now() types.Time { return types.TimeOf(c.Clock.Now()) }
 func (c *Controller) NextTimestamp() types.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.lastTimestamp = max(c.lastTimestamp+1, c.now())
+	c.lastTimestamp = max(c.lastTimestamp+1, c.now()).RoundUp()
 	return c.lastTimestamp
 }
 

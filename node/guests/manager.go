@@ -382,7 +382,9 @@ func (m *Manager) HasReading(guest types.PublicKey) bool {
 // ApplyReading signs the newest reading of a guest, and applies it as the last record of its block.
 func (m *Manager) ApplyReading(guest types.PublicKey, execution *ledger.BlockExecution) (types.VerifiedRecord, error) {
 	s, account := m.sessions[guest], types.KeyedAccount(guest)
-	reading := &types.Record{Type: types.Reading, Sender: account, BPM: s.bpm, Nonce: execution.Account(account).Nonce, Time: types.TimeOf(m.Clock.Now())}
+	reading := &types.Record{
+		Type: types.Reading, Time: types.TimeOf(m.Clock.Now()).RoundUp(), Sender: account, BPM: s.bpm, Nonce: execution.Account(account).Nonce,
+	}
 	reading.Sign(m.Chain.State().Network(), s.key)
 	m.proposed[reading.ID()] = s.lastReading
 	r := types.AssumeRecordVerified(reading)

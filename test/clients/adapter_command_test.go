@@ -1,12 +1,17 @@
 package clients_test
 
 import (
+	"encoding/base64"
+	"encoding/binary"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/testkits/programtest"
+	"github.com/posnet/posnet/node/types"
 )
 
 // commandStates are the states of results by exit code.
@@ -53,10 +58,22 @@ func commandArgs(r request) []string {
 	case "mint":
 		return []string{"mint", r.Receiver, fmt.Sprint(r.Amount)}
 	case "resolve":
-		return []string{"resolve", "--from=" + r.Key, strings.Trim(string(r.Pending), `"`)}
+		return []string{"resolve", "--from=" + r.Key, commandPending(r.Pending)}
 	}
 
 	return []string{"balance", "dev0"}
+}
+
+// commandPending returns the argument of resolve. stored is that of a receipt, or the JSON that a library stores.
+func commandPending(stored json.RawMessage) string {
+	var p client.Pending
+	if json.Unmarshal(stored, &p) != nil {
+		return strings.Trim(string(stored), `"`)
+	}
+
+	body := slices.Concat(binary.BigEndian.AppendUint64(nil, p.Height), p.NetworkID[:], p.Record.Raw())
+	checksum := types.SumHash(body)
+	return base64.RawURLEncoding.EncodeToString(append(body, checksum[:4]...))
 }
 
 func commandResult(end programtest.Result) (r result) {

@@ -100,6 +100,11 @@ var situations = []struct {
 	{name: "arguments: oversized", run: oversizedArguments, except: librariesOnly},
 	{name: "arguments: private key", run: printedKey, except: librariesOnly},
 
+	{name: "times: records survive a float64", run: timesSurviveFloat},
+	{name: "times: a stored record survives a float64", run: pendingSurvivesStore, except: alwaysWaits},
+	{name: "times: resolve with a wrong signature", run: resolveWithWrongSignature},
+	{name: "times: equal mints with late responses", run: equalMintsWithLateResponses},
+
 	{name: "clock behind", run: wrongClock{shift: 8 * time.Hour}.run},
 	{name: "clock ahead", run: wrongClock{shift: -8 * time.Hour}.run},
 	{name: "clock behind, older node", run: wrongClock{shift: 8 * time.Hour, isOlder: true}.run},

@@ -218,7 +218,7 @@ func (s *Submitter) signAndSubmit(
 	var signed []*submission
 	for i, change := range changes {
 		r := change.Record()
-		r.Time = types.TimeOf(now)
+		r.Time = types.TimeOf(now).RoundUp()
 		r.Nonce = balance.Nonce + uint64(i)
 		signed = append(signed, &submission{change: change, record: r.Sign(s.network, s.key)})
 	}

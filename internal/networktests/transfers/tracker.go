@@ -111,7 +111,7 @@ func (k *tracker) assign(keys []types.PrivateKey, senders int) {
 // sign returns the next transfer of an account, which pays one token.
 func (k *tracker) sign(a *account, receiver types.Account, now time.Time) *types.Record {
 	r := &types.Record{
-		Type: types.Transfer, Time: types.TimeOf(now), Sender: a.name, Receiver: receiver, Amount: 1, Nonce: a.nonce,
+		Type: types.Transfer, Time: types.TimeOf(now).RoundUp(), Sender: a.name, Receiver: receiver, Amount: 1, Nonce: a.nonce,
 	}
 	a.nonce++
 

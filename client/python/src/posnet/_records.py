@@ -3,13 +3,29 @@
 import struct
 from hashlib import sha256
 
+from cryptography.exceptions import InvalidSignature
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
+
 from ._accounts import Key
 from ._results import JSON
 
 
 def sign(record: JSON, key: Key, network_id: str) -> JSON:
-    signature = key.sign(b"posnet/record/v1" + bytes.fromhex(network_id) + _encode_body(record))
-    return {**record, "signature": signature.hex()}
+    return {**record, "signature": key.sign(_sign_bytes(record, network_id)).hex()}
+
+
+def is_signed_by_sender(record: JSON, network_id: str) -> bool:
+    sender = Ed25519PublicKey.from_public_bytes(bytes.fromhex(record["sender"]))
+    try:
+        sender.verify(bytes.fromhex(record.get("signature", "")), _sign_bytes(record, network_id))
+    except InvalidSignature:
+        return False
+
+    return True
+
+
+def _sign_bytes(record: JSON, network_id: str) -> bytes:
+    return b"posnet/record/v1" + bytes.fromhex(network_id) + _encode_body(record)
 
 
 def record_id(record: JSON) -> str:

@@ -15,7 +15,7 @@ from ._funds import check_funds
 from ._node import describe_progress, retry
 from ._origin import Origin
 from ._pages import complete_record, read_history
-from ._records import record_id, sign
+from ._records import is_signed_by_sender, record_id, sign
 from ._results import JSON, Record
 from ._senders import lock_sender
 
@@ -69,6 +69,10 @@ class Submission:
         if pending["networkId"] != self._node.network_id:
             message = f"it belongs to the network {pending['networkId']}, not {self._node.network_id}"
             raise UnknownOutcomeError("Reset", message, record_id(self._record), pending)
+
+        # The original may be in a block, so a changed copy must not count as dropped.
+        if "nonce" in self._record and not is_signed_by_sender(self._record, pending["networkId"]):
+            raise ValueError("the pending record is damaged: its signature is wrong")
 
         return self._run(self._step_to_block, timeout)
 
