@@ -17,7 +17,7 @@ type Origin struct {
 	Network  types.Hash `json:"network"`            // network id
 	Height   uint64     `json:"height"`             // of the block after which the state was saved
 	Hash     types.Hash `json:"hash"`               // of that block
-	Time     types.Time `json:"time"`               // of that block
+	Time     types.Time `json:"time"`               // of that block, rounded up to a microsecond
 }
 
 // Snapshot contains the accounts of a network after a block. Another network can start with them.
