@@ -13,7 +13,12 @@ type history struct{ world *world }
 
 // floor returns the oldest block within keepBlocks of a height.
 func (h *history) floor(height uint64) uint64 {
-	return height - min(height, uint64(*h.world.manifest.Spec.Storage.KeepBlocks)) + 1
+	keepBlocks := uint64(*h.world.manifest.Spec.Storage.KeepBlocks)
+	if keepBlocks == 0 {
+		return 1
+	}
+
+	return height - min(height, keepBlocks) + 1
 }
 
 func (h *history) isArchive(i int) bool { return h.world.cluster.members[i].pod.revision.isArchive }

@@ -54,7 +54,7 @@ func (c *cluster) settingsOf(spec *v1alpha1.PosNetworkSpec, i int) settings {
 	m := &c.members[i]
 	if v := findSpec(spec, nodeNames[i]); v != nil {
 		s.image = cmp.Or(v.Image, s.image)
-		s.isArchive = v.Storage != nil && v.Storage.Archive
+		s.isArchive = *spec.Storage.KeepBlocks == 0 || (v.Storage != nil && v.Storage.Archive)
 	} else if m.pod.endAt != 0 || !m.pod.hasLastingFailure() {
 		s.image = cmp.Or(m.set.ownImage, s.image)
 		s.isArchive = m.set.template.isArchive
