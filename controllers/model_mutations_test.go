@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"strings"
 	"testing"
@@ -10,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
@@ -70,6 +72,8 @@ func withoutStalled(reason string) func(*v1alpha1.PosNetworkStatus) {
 func TestModelFindsMutations(t *testing.T) {
 	suitetest.FullOnly(t, "it needs hundreds of seeds")
 	maxSeeds := cmp.Or(*SeedCount, 2000)
+
+	t.Run("a reset lists snapshots from the cache", findCachedSnapshots)
 
 	for name, tt := range map[string]struct {
 		theme    convergetest.Theme // of the seeds that are searched, to save time
@@ -301,4 +305,39 @@ func TestModelFindsMutations(t *testing.T) {
 			t.Errorf("none of %d seeds finds the defect", maxSeeds)
 		})
 	}
+}
+
+// cachedSnapshots is a reader of the API server that lists snapshots from the cache.
+type cachedSnapshots struct {
+	client.Reader
+	cache client.Reader
+}
+
+func (r cachedSnapshots) List(ctx context.Context, list client.ObjectList, options ...client.ListOption) error {
+	if _, isOfSnapshots := list.(*v1alpha1.PosSnapshotList); isOfSnapshots {
+		return r.cache.List(ctx, list, options...)
+	}
+	return r.Reader.List(ctx, list, options...)
+}
+
+// findCachedSnapshots searches only the lags, as TestEachKindCanLag does in the first tier.
+func findCachedSnapshots(t *testing.T) {
+	mutated := modelOperator
+	mutated.Start = func(e convergetest.Environment) convergetest.Process {
+		e.APIReader = cachedSnapshots{Reader: e.APIReader, cache: e.Client}
+		return startModelProcess(e)
+	}
+
+	for _, scenario := range convergetest.OtherScenarios {
+		o := convergetest.Options{Operator: mutated, Scenario: scenario}
+		_, lags, _ := convergetest.Failures(o)
+
+		for _, o.Failure = range lags {
+			if v := convergetest.Run(o); v != nil && strings.Contains(v.Message, "before its snapshot is taken") {
+				t.Logf("%s, with %v: %s", scenario.Name, o.Failure, v.Message)
+				return
+			}
+		}
+	}
+	t.Error("no lag finds the defect")
 }

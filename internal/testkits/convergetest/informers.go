@@ -46,10 +46,12 @@ type informers struct {
 
 	cache    *memcluster.Cache
 	syncedTo map[string]second
+
+	hasChanged map[string]bool // by kind, since the change of the scenario has begun
 }
 
 func newInformers(w *world) *informers {
-	f := &informers{world: w, lags: map[string]second{}, frozenUntil: map[string]second{}}
+	f := &informers{world: w, lags: map[string]second{}, frozenUntil: map[string]second{}, hasChanged: map[string]bool{}}
 	f.record()
 
 	return f
@@ -96,7 +98,12 @@ func (f *informers) sync(handle func(memcluster.Event)) {
 		}
 		return w.api.server.Version()
 	}
-	check(f.cache.Sync(upTo, handle))
+	check(f.cache.Sync(upTo, func(e memcluster.Event) {
+		if w.hasBegun {
+			f.hasChanged[e.Kind] = true
+		}
+		handle(e)
+	}))
 }
 
 // views returns a decision that has only what the cache shows.

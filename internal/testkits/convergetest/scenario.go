@@ -68,12 +68,14 @@ func (f Failure) String() string {
 	return fmt.Sprintf("%d %s: %s", f.Number, f.Request, f.Outcome)
 }
 
-// Failures returns each way in which each request of a scenario can fail, and the lags of the kinds that matter to it.
-// The violation is that of the run without a failure.
+// Failures returns each way in which each request of a scenario can fail, and its lags. The violation is that of the run
+// without a failure.
+//
+// Each kind that changes in that run lags alone, and is the only one that does not lag. That includes the kinds that the
+// operator only reads. If those lagged only together with others, a wait for one of the others could hide a stale read.
 func Failures(o Options) (failures, lags []Failure, _ *Violation) {
 	w := run(o)
 
-	var kinds []string
 	for k, r := range w.operator.outages.requests {
 		add := func(freezesCache bool, outcomes ...memcluster.Outcome) {
 			for _, outcome := range outcomes {
@@ -85,13 +87,12 @@ func Failures(o Options) (failures, lags []Failure, _ *Violation) {
 		if r.IsWrite() {
 			add(false, memcluster.Conflict, memcluster.Lost, memcluster.Crash)
 			add(true, memcluster.Served, memcluster.Lost)
-			kinds = append(kinds, r.Kind)
 		}
 	}
 
 	lags = []Failure{{HasSlowPods: true}, {HasSlowPods: true, LaggingKinds: cachedKinds}, {LaggingKinds: cachedKinds}}
 	for _, kind := range cachedKinds {
-		if slices.Contains(kinds, kind) || kind == podKind || kind == nodeKind {
+		if w.operator.informers.hasChanged[kind] {
 			others := slices.DeleteFunc(slices.Clone(cachedKinds), func(other string) bool { return other == kind })
 			lags = append(lags, Failure{LaggingKinds: []string{kind}}, Failure{LaggingKinds: others})
 		}
