@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/internal/basics/redact"
 	"github.com/posnet/posnet/internal/basics/release"
 	"github.com/posnet/posnet/internal/cli/runnode"
+	"github.com/posnet/posnet/internal/cli/usage"
 )
 
 // version is a variable so that the linker can set it: see VERSION in the Makefile.
@@ -39,6 +40,7 @@ func command() *cobra.Command {
 	c.SilenceErrors = true
 	c.SilenceUsage = true
 	c.AddCommand(newLoad())
+	usage.RefuseEmptyFlags(c)
 
 	return c
 }

@@ -1,10 +1,12 @@
 package main
 
 import (
+	"io"
 	"path/filepath"
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/flagtest"
 	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
 )
 
@@ -43,4 +45,14 @@ func TestNoErrorHasPassword(t *testing.T) {
 			t.Errorf("%q: got the exit code %d and %q", args, code, out.String())
 		}
 	}
+}
+
+func TestEmptyFlagsAreRefused(t *testing.T) {
+	flagtest.CheckEmptyValues(t, command(), func(args []string) error {
+		c := command()
+		c.SetArgs(args)
+		c.SetOut(io.Discard)
+
+		return c.ExecuteContext(t.Context())
+	})
 }

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/controllers"
+	"github.com/posnet/posnet/internal/testkits/flagtest"
 	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
 )
 
@@ -100,4 +101,14 @@ func TestOptionsOfFlags(t *testing.T) {
 			t.Errorf("%s was accepted", args)
 		}
 	}
+}
+
+func TestEmptyFlagsAreRefused(t *testing.T) {
+	flagtest.CheckEmptyValues(t, command(), func(args []string) error {
+		c := command()
+		c.SetArgs(args)
+		c.SetOut(io.Discard)
+
+		return c.ExecuteContext(t.Context())
+	})
 }

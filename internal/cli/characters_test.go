@@ -48,8 +48,12 @@ func TestNoCharacterCostsReport(t *testing.T) {
 	must(t, os.WriteFile(file, text, 0o600))
 
 	for _, format := range []string{"", "json", "yaml"} {
-		out, err := posnet(t.Context(), "test", "-f", file, "-f", "../../config/samples/quickstart.yaml", "--simulate",
-			"--report", page, "--junit", junit, "--output", format)
+		args := []string{"test", "-f", file, "-f", "../../config/samples/quickstart.yaml", "--simulate", "--report", page, "--junit", junit}
+		if format != "" {
+			args = append(args, "--output", format)
+		}
+
+		out, err := posnet(t.Context(), args...)
 		if err != nil {
 			t.Fatalf("--output=%s: %v", format, err)
 		}

@@ -90,6 +90,8 @@ func selectProgram(version string) (*cobra.Command, []string) {
 
 // execute runs a command. It fails if any output was lost, whether or not the command noticed.
 func execute(ctx context.Context, root *cobra.Command) error {
+	usage.RefuseEmptyFlags(root)
+
 	out := output.NewCheckedWriter(root.OutOrStdout())
 	if !output.IsTerminal(root.OutOrStdout()) { // the live screen needs the terminal itself
 		root.SetOut(out)

@@ -72,17 +72,18 @@ func awaitSpent(t *testing.T, n *inprocess.Network, tokens uint64) {
 
 func TestConcurrentSends(t *testing.T) {
 	n := startNetwork(t, "pool.size >= 1")
-	id := n.Genesis.Network().String()
+	trusting := []string{"1"}
+	verifying := []string{"1", "--network", n.Genesis.Network().String()}
 
 	spent := uint64(0)
 	for _, test := range []struct {
-		nodes   int
-		network string
-	}{{1, ""}, {1, id}, {4, ""}, {4, id}} {
+		nodes int
+		args  []string
+	}{{1, trusting}, {1, verifying}, {4, trusting}, {4, verifying}} {
 		var results []<-chan error
 		for i := range 10 {
 			url := n.Nodes[i%test.nodes].Addresses().API
-			results = append(results, startSend(t.Context(), url, "1", "--network", test.network))
+			results = append(results, startSend(t.Context(), url, test.args...))
 		}
 		for _, result := range results {
 			if err := <-result; err != nil {

@@ -55,8 +55,8 @@ func TestNoQuorum(t *testing.T) {
 	})
 	url := n.Nodes[0].Addresses().API
 	const reason = "no quorum: only 50 of 100 stake is online"
-	for _, output := range []string{"", "json"} {
-		out, err := posnet(t.Context(), "status", "--url", url, "--output", output)
+	for _, output := range [][]string{nil, {"--output=json"}} {
+		out, err := posnet(t.Context(), append([]string{"status", "--url", url}, output...)...)
 		if err == nil || !strings.HasPrefix(err.Error(), "the chain is halted: only 50 of 100 stake is online") || usage.ExitCode(err) != usage.ExitFailed || out == "" {
 			t.Errorf("status: %v\n%s", err, out)
 		}

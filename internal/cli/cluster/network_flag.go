@@ -44,10 +44,6 @@ func (c *cluster) addNetworkFlag(cmd *cobra.Command) {
 }
 
 func (a *networkArgument) parse(cmd *cobra.Command, args []string) error {
-	if err := usage.CheckNetworkFlag(cmd); err != nil {
-		return err
-	}
-
 	if a.cluster.network == "" {
 		a.args = args
 		if len(args) > 0 {

@@ -37,7 +37,7 @@ Exit codes:
   3  The result is unknown, for example because the cluster is unreachable.`
 	root.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error { return c.resolveNetwork(cmd.Context()) }
 	flags := root.PersistentFlags()
-	flags.StringVarP(&c.namespace, "namespace", "n", "", "namespace of the network")
+	flags.StringVarP(&c.namespace, "namespace", "n", "", "namespace of the network; empty for that of the context")
 	flags.StringVar(&c.context, "context", "", "context of the kubeconfig")
 	flags.StringVar(&c.kubeconfig, "kubeconfig", "", "path of the kubeconfig")
 	root.AddCommand(newClusterStatus(c), newOpen(c), wallet.NewSend(c), wallet.NewBalance(c), c.withNodeFlag(wallet.NewHistory(c)),

@@ -34,7 +34,7 @@ func (f *faultFlags) AddFlags(cmd *cobra.Command) {
 
 // isNamed reports whether the user has chosen the network. Within a test, its name may come from the scope instead.
 func (f *faultFlags) isNamed(cmd *cobra.Command) bool {
-	return cmd.Flags().Changed("network") && f.network != ""
+	return cmd.Flags().Changed("network")
 }
 
 func (f *faultFlags) FaultTarget(cmd *cobra.Command) (livefault.Target, error) {

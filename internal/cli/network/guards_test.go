@@ -180,7 +180,6 @@ func TestResetDeletesOnlyTheSelectedChain(t *testing.T) {
 		"another name":        {"c", `no network "c"`},
 		"two different names": {"a --network b", "--network"},
 		"a snapshot":          {"b --snapshot saved.yaml", "requires a running network"},
-		"an empty snapshot":   {"b --snapshot=", "--snapshot is empty"},
 	} {
 		dir := t.TempDir()
 		a, b := storeNetwork(t, dir, "a"), storeNetwork(t, dir, "b")

@@ -62,10 +62,6 @@ func (f *networkFlags) admit(name string) (string, error) {
 
 // merge locates the directory, and returns the name of the network that an argument or --network selects; empty: neither does.
 func (f *networkFlags) merge(cmd *cobra.Command, argument string) (string, error) {
-	if err := usage.CheckNetworkFlag(cmd); err != nil {
-		return "", err
-	}
-
 	f.locate(cmd)
 	argument = networkName(f.dir, argument)
 	flag := networkName(f.dir, f.network)

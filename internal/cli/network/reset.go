@@ -57,10 +57,6 @@ new chain. In a subdirectory of the project, you must name the network.`,
 }
 
 func (f *resetFlags) run(cmd *cobra.Command, args []string) error {
-	if f.snapshot == "" && cmd.Flags().Changed("snapshot") {
-		return usage.Errorf("--snapshot is empty: must be a file")
-	}
-
 	name, err := f.selectStored(cmd, args)
 	if err != nil {
 		return err

@@ -55,6 +55,7 @@ func runHosted(ctx context.Context, args []string) (result localnet.CommandResul
 		root.AddCommand(hostedCommands[args[0]]())
 	}
 	root.CompletionOptions.DisableDefaultCmd = true
+	usage.RefuseEmptyFlags(root)
 
 	var stdout, stderr strings.Builder
 	root.SetArgs(append([]string{}, args...)) // nil would stand for those of this process

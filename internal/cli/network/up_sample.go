@@ -43,8 +43,6 @@ func (f *sampleFlags) args() (args []string) {
 // check rejects flags that leave open which network is meant.
 func (f *sampleFlags) check(cmd *cobra.Command) error {
 	switch {
-	case f.name == "" && cmd.Flags().Changed("sample"):
-		return usage.Errorf("--sample is empty: must be a sample of posnet init, such as staking")
 	case f.isSet() && cmd.Flags().Changed("filename"):
 		return usage.Errorf("--sample and --spec cannot be combined with -f: run either a sample or a file")
 	case f.isSet() && f.name == "" && hasDefaultManifest():

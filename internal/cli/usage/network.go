@@ -3,8 +3,6 @@ package usage
 import (
 	"fmt"
 
-	"github.com/spf13/cobra"
-
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -32,15 +30,6 @@ func ParseNetwork(flag string) (Network, error) {
 		return n, Errorf("--network %q is invalid: no network has this id", flag)
 	}
 	return n, nil
-}
-
-// CheckNetworkFlag rejects an empty --network. The unset variable of a script must not select the default network
-// for a command that stops or deletes something.
-func CheckNetworkFlag(cmd *cobra.Command) error {
-	if flag := cmd.Flag("network"); flag.Changed && flag.Value.String() == "" {
-		return Errorf("--network is empty: must be a name or an id")
-	}
-	return nil
 }
 
 // CheckSameNetwork returns an error unless an argument and --network have the same name.
