@@ -76,7 +76,7 @@ func TestCommandsNameTheManifestOfTheProject(t *testing.T) {
 	}
 }
 
-func TestCommandsWarnOfAnotherProject(t *testing.T) {
+func TestCommandsRefuseAnotherProject(t *testing.T) {
 	withOwnPorts(t, func(t *testing.T) {
 		project := withPending(newProject(t))
 		neighbor := project.in("../neighbor")
@@ -84,12 +84,30 @@ func TestCommandsWarnOfAnotherProject(t *testing.T) {
 		neighbor.writeNetwork("posnet.yaml", "same", steadily)
 		neighbor.run("posnet up --detach; posnet mine")
 
-		const warning = "^Warning: .*this project"
-		project.in("src").prints("posnet balance dev0", warning)
+		balance := neighbor.run("posnet balance dev1")
 
+		const refusal = "^Error: .*this project"
+		project.in("src").fails("posnet balance dev0", refusal)
+
+		// Until the project has a network of that name, the name means the neighbor's.
+		project.run("posnet balance dev0 --network same")
 		project.run("posnet up" + freePorts + " -- true")
-		forCommands([]access{usesNode}, func(line string, row commandRow) { project.expect(row.rejection == "", line, warning) })
-		project.prints("posnet balance dev0 --network same", warning)
+		project.fails("posnet balance dev0 --network same", refusal)
+
+		forCommands([]access{usesNode}, func(line string, _ commandRow) { project.fails(line, refusal) })
+		if got := neighbor.run("posnet mine >&2; posnet balance dev1"); got != balance {
+			t.Errorf("the neighbor's balance has changed from %s to %s", balance, got)
+		}
+
+		// A suspended network has the name of the one at the default port.
+		pid := project.prints(upInBackground+" -o json", `"pid": (\d+)`)
+		project.fails("kill -STOP "+pid+"; trap 'kill -CONT "+pid+"' EXIT; posnet balance dev0", "suspended")
+		project.run("posnet down")
+
+		// posnet up in a container is out of reach, but its network has a stored id.
+		container := project.in("../container")
+		container.run("mkdir -p .posnet/same; cp ../neighbor/.posnet/same/genesis.json .posnet/same")
+		container.run("posnet call --fail status; posnet balance dev0")
 
 		const onlyBalance = `\A\d+\n\z`
 		project.prints("posnet balance dev0 --url 9000", onlyBalance)

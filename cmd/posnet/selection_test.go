@@ -108,7 +108,7 @@ func TestSelectionWithinATest(t *testing.T) {
 
 			// The helpers for tests clear these variables. A script may also start a network next to the developer's.
 			for _, dir := range []string{"tmp", "."} {
-				helper := s.in(dir).with("POSNET_DIR=", "POSNET_URL=", "FILE="+project.program.Dir+"/helper.yaml")
+				helper := s.in(dir).with("POSNET_DIR=", "POSNET_URL=", "POSNET_URLS=", "FILE="+project.program.Dir+"/helper.yaml")
 				helper.run(upInBackground + ` -f "$FILE"`)
 				helper.prints("posnet reset; posnet mine; posnet status", "^helper +1 ")
 				helper.fails("posnet reset own", "own")
@@ -140,12 +140,11 @@ func TestSelectionNextToOtherNetworks(t *testing.T) {
 		unrelated.fails("posnet reset home", "there is no network")
 		unrelated.run("posnet mine " + unrelated.fails("posnet down", "use that of a parent directory with (--dir .+)"))
 
-		// Without a network in the working directory, the default port comes first.
+		// Outside a project, commands use the default port. In a subdirectory, they use the network of the project.
 		below := project.in("src")
 		unrelated.prints("posnet status", "^home ")
-		flag := below.prints("posnet status", `(?s)^home .*Warning: .*for the network of this project, set (--dir \S+)`)
-		below.prints("posnet status "+flag, "^own ")
-		below.prints("posnet status --network own", "^own ")
+		below.prints("posnet status", "^own ")
+		below.fails("posnet status --network home", "requires home")
 
 		// A symbolic link leads to the project of its target. A repository is a project of its own.
 		home.prints(`ln -s Bob*/src link; cd link; posnet down -o json`, `project/\.posnet/own"`)

@@ -47,7 +47,7 @@ const (
 	membersFile   = "members.json"
 	genesisFile   = layout.Genesis
 	keysFile      = layout.NodeKeys
-	configFile    = "config.json"
+	configFile    = layout.NodeConfig
 	logFile       = layout.NodeLog
 	dataDir       = "data"
 	tempSuffix    = atomicfile.TempSuffix

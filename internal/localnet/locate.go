@@ -84,7 +84,7 @@ func StartsForTest(dir, name string) bool {
 func readStored(dir, name string) storedNetwork {
 	start, _ := ReadStart(dir, name) // a network without it is the developer's
 
-	return storedNetwork{name: name, hasChain: isRegular(filepath.Join(dir, name, layout.Genesis)), isStartedByTest: start.ByTest}
+	return storedNetwork{name: name, hasChain: HasChain(dir, name), isStartedByTest: start.ByTest}
 }
 
 // readPath describes the working directory and its parents.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"os"
 	"path/filepath"
 	"time"
@@ -12,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/posnet/posnet/internal/localnet/layout"
+	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
@@ -38,6 +40,29 @@ func NameOf(dir string, id types.Hash) (name string, isFound bool) {
 		}
 	}
 	return "", false
+}
+
+// HasChain reports whether a network in dir has a genesis.
+func HasChain(dir, name string) bool { return isRegular(filepath.Join(dir, name, layout.Genesis)) }
+
+// LastURLs returns the addresses for this host at which the nodes of a network in dir last ran.
+func LastURLs(dir, name string) (urls []string) {
+	path := filepath.Join(dir, name)
+
+	for _, node := range dirsWith(path, layout.NodeConfig) {
+		file, err := config.Open(filepath.Join(path, node, layout.NodeConfig))
+		if err != nil {
+			continue
+		}
+
+		host, port, _ := net.SplitHostPort(file.Config().Listen.API) // Open has checked it
+		if net.ParseIP(host).IsUnspecified() {
+			host = "127.0.0.1"
+		}
+		urls = append(urls, "ws://"+net.JoinHostPort(host, port)+"/ws")
+	}
+
+	return urls
 }
 
 // NodesWithLogs returns the sorted names of the nodes that have a log in the directory of a network.

@@ -187,7 +187,6 @@ func (f *verifyFlags) openNode(ctx context.Context, url string, errs io.Writer) 
 
 	if c, err := endpoint.Connect(ctx, &endpoint.Flags{URL: url}); err == nil {
 		c.NoteLag(errs)
-		f.node.WarnOfOtherProject(c.Node)
 		if oldest := c.Node.EarliestHeight; oldest > 1 {
 			hasOlder := func(_ context.Context, archive *endpoint.Connection) bool {
 				return archive.Node.EarliestHeight < oldest

@@ -38,7 +38,7 @@ func connectHint(dir string) string {
 
 // WithHint adds what to do to an error, if nothing accepts connections at the address.
 func WithHint(e Endpoint, err error) error {
-	if failed, ok := errors.AsType[*net.OpError](err); !ok || failed.Op != "dial" || failed.Timeout() {
+	if !isRefused(err) {
 		return err
 	}
 
@@ -46,6 +46,11 @@ func WithHint(e Endpoint, err error) error {
 		return flags.notRunningError(err)
 	}
 	return fmt.Errorf("%w: %s", err, connectHint(localnet.StartDir()))
+}
+
+func isRefused(err error) bool {
+	failed, ok := errors.AsType[*net.OpError](err)
+	return ok && failed.Op == "dial" && !failed.Timeout()
 }
 
 // IsRejected reports whether a node rejected a request, and would reject it again.
@@ -117,7 +122,7 @@ func (c *Connection) Reconnect(ctx context.Context) error {
 		if isOtherNetwork && c.followReset(ctx) {
 			continue
 		}
-		if err == nil || isOtherNetwork || errors.As(err, new(otherNameError)) {
+		if err == nil || isOtherNetwork || errors.As(err, new(unwantedNetworkError)) {
 			return err
 		}
 	}
@@ -141,8 +146,8 @@ func (c *Connection) followReset(ctx context.Context) bool {
 	return true
 }
 
-// otherNameError means that the network of a node does not have the name of --network.
-type otherNameError struct{ error }
+// unwantedNetworkError means that a node belongs to another network than the user means.
+type unwantedNetworkError struct{ error }
 
 // dialNetwork connects to the best node.
 func (c *Connection) dialNetwork(ctx context.Context) (err error) {
@@ -156,12 +161,10 @@ func (c *Connection) dialNetwork(ctx context.Context) (err error) {
 	}
 
 	if flags, ok := c.endpoint.(*Flags); ok {
-		if err := flags.CheckNetwork(best.Status.Network, best.Status.NetworkID); err != nil {
+		if err := flags.checkReached(ctx, c.URLs, best.Status); err != nil {
 			best.Client.Close()
-			return otherNameError{err}
+			return unwantedNetworkError{err}
 		}
-		flags.warnOfIgnoredList(best.URL, best.Status)
-		flags.WarnOfOtherProject(best.Status)
 	}
 
 	if c.Client != nil {

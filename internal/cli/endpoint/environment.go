@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -30,20 +30,19 @@ func readEnvironment() (_ namedNodes, isSet bool) {
 	return namedNodes{}, false
 }
 
-func (e namedNodes) includes(n *localnet.Network) bool {
-	return slices.ContainsFunc(e.urls, func(url string) bool { return networkAt([]*localnet.Network{n}, url) != nil })
+// includes reports whether the environment has one of the addresses.
+func (e namedNodes) includes(urls []string) bool {
+	return slices.ContainsFunc(urls, func(url string) bool {
+		return slices.ContainsFunc(e.urls, func(named string) bool { return isAt(url, named) })
+	})
 }
 
-// fetchID is needed because an address has many spellings.
-func (e namedNodes) fetchID(ctx context.Context) (_ types.Hash, isKnown bool) {
-	if _, isInTest := localnet.TestDir(); isInTest { // the test would take the request for one of the application
-		return types.Hash{}, false
-	}
-
-	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+// fetchID returns the id of the network at an address. An address alone tells little, because it has many spellings.
+func fetchID(ctx context.Context, url string, timeout time.Duration) (_ types.Hash, responds bool) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
-	c, err := Connect(ctx, &Flags{URL: e.urls[0]})
+	c, err := Connect(ctx, &Flags{URL: url})
 	if err != nil {
 		return types.Hash{}, false
 	}
@@ -52,47 +51,51 @@ func (e namedNodes) fetchID(ctx context.Context) (_ types.Hash, isKnown bool) {
 	return c.Node.NetworkID, true
 }
 
-// WarnOfOtherNetwork warns if a command is about to change a local network, although the environment names another one.
-// Scripts rely on that, so it is no error. With --dir, the user has chosen the network.
-func WarnOfOtherNetwork(cmd *cobra.Command, dir, name string) {
+// CheckEnvironment returns an error if a command is about to change a local network, although the environment names
+// another one. With --dir or --network, the user has chosen the network.
+func CheckEnvironment(cmd *cobra.Command, dir, name string) error {
 	named, isSet := readEnvironment()
 	_, isHosted := localnet.Host(cmd.Context()) // a helper has chosen the network, whose process has only inherited the variables
-	if !isSet || isHosted || cmd.Flags().Changed("dir") {
-		return
+	if !isSet || isHosted || cmd.Flags().Changed("dir") || cmd.Flags().Changed("network") {
+		return nil
 	}
 
 	n, isRunning := localnet.Lookup(cmd.Context(), dir, name)
-	if named.includes(n) {
-		return
+	hasNothingToLose := !isRunning && !localnet.HasChain(dir, name)
+	if hasNothingToLose || named.includes(n.URLs()) {
+		return nil
 	}
 
-	id, isKnown := named.fetchID(cmd.Context())
-	if !isKnown && !isRunning { // the variable may have the address at which this network usually runs
-		return
-	}
-	if stored, _ := localnet.NameOf(dir, id); stored == name {
-		return
-	}
+	id, responds := fetchID(cmd.Context(), named.urls[0], RequestTimeout)
+	owner, _ := localnet.NameOf(dir, id)
+	match := variableMatch{responds: responds, hasID: owner == name, hasLastAddress: !isRunning && named.includes(localnet.LastURLs(dir, name))}
 
-	fmt.Fprintf(output.Escaping(cmd.ErrOrStderr()),
-		"Warning: this command changes network %s in %s, which is not the one in %s: if you mean it, set --dir\n", name, dir, named.variable)
+	if match.isOtherNetwork() {
+		return fmt.Errorf("%s does not lead to network %s in %s: to change that network, add --network %[2]s, or unset the variable",
+			named.variable, name, dir)
+	}
+	return nil
 }
 
-// warnOfIgnoredList warns if POSNET_URLS, which only the libraries follow, names another network than the command has reached.
-func (e *Flags) warnOfIgnoredList(url string, reached message.Status) {
+// ignoredList returns POSNET_URLS, which only the libraries follow, if nothing else says which network the user means.
+func (e *Flags) ignoredList() (_ namedNodes, isIgnored bool) {
 	named, _ := readEnvironment()
-	isChosen := e.cmd == nil || e.HasURL() || e.dir != "" || e.HasNetworkID()
-	if named.variable != "POSNET_URLS" || isChosen || e.hasWarned {
-		return
-	}
-	if slices.Contains(named.urls, url) || (e.local != nil && named.includes(e.local)) {
-		return
-	}
-	if id, _ := named.fetchID(e.cmd.Context()); id == reached.NetworkID {
-		return
+	isChosen := e.cmd == nil || e.HasURL() || e.dir != "" || e.Network != ""
+
+	return named, named.variable == "POSNET_URLS" && !isChosen
+}
+
+// checkIgnoredList returns an error if POSNET_URLS names another network than the command has reached, whose nodes have the urls.
+func (e *Flags) checkIgnoredList(ctx context.Context, urls []string, reached message.Status) error {
+	named, isIgnored := e.ignoredList()
+	if !isIgnored || named.includes(urls) || (e.local != nil && named.includes(e.local.URLs())) {
+		return nil
 	}
 
-	e.hasWarned = true
-	fmt.Fprintf(e.cmd.ErrOrStderr(), "Warning: this command uses the network at %s, which is not the one in POSNET_URLS: "+
-		"to choose a node, set --url or POSNET_URL\n", url)
+	id, responds := fetchID(ctx, named.urls[0], RequestTimeout)
+	if (variableMatch{responds: responds, hasID: id == reached.NetworkID}).isOtherNetwork() {
+		return fmt.Errorf("POSNET_URLS does not lead to the network at %s, and commands do not follow that list: "+
+			"to choose a node, set --url or POSNET_URL", urls[0])
+	}
+	return nil
 }

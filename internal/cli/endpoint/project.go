@@ -5,32 +5,39 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
-// WarnOfOtherProject warns if a command in a project has reached the default port, because no network of the project
-// runs. Scripts rely on that port, so it is no error. If the server is not known to be a node, the status is empty.
-func (e *Flags) WarnOfOtherProject(reached message.Status) {
-	if !e.isFallback || e.cmd == nil || e.hasWarned || e.HasNetworkID() {
-		return
+// mayReachOtherProject reports whether a command in a project uses the default port, because no network of the project runs.
+func (e *Flags) mayReachOtherProject() bool {
+	if !e.isFallback || e.HasNetworkID() {
+		return false
 	}
 
-	stored := localnet.Started(e.scope.Dir)
 	_, hasManifest := localnet.ProjectManifest()
-	isInProject := hasManifest || len(stored) > 0
-	_, isOwn := localnet.NameOf(e.scope.Dir, reached.NetworkID) // it runs in a container, for example
-	if !isInProject || isOwn {
-		return
+	return hasManifest || len(localnet.Started(e.scope.Dir)) > 0
+}
+
+// checkProject returns an error if a command in a project has reached a network that is not the project's.
+func (e *Flags) checkProject(reached message.Status) error {
+	if !e.mayReachOtherProject() {
+		return nil
 	}
 
-	server := "the server"
-	if reached.Network != "" {
-		server = "another network, " + printable.Line(reached.Network, types.MaxNameBytes) + ","
-	}
+	wanted, _ := usage.ParseNetwork(e.Network) // CheckNetwork reports the error
+	f := fallback{stored: localnet.Started(e.scope.Dir), wantedName: wanted.Name}
+	_, f.isOwn = localnet.NameOf(e.scope.Dir, reached.NetworkID)
 
-	e.hasWarned = true
-	fmt.Fprintf(e.cmd.ErrOrStderr(), "Warning: no network of this project is running, so this command uses %s at %s: "+
-		"if you mean it, set --url or POSNET_URL\n", server, client.DefaultURL)
+	if f.isOtherProject() {
+		return otherProjectError("another network, " + printable.Line(reached.Network, types.MaxNameBytes))
+	}
+	return nil
+}
+
+func otherProjectError(server string) error {
+	return fmt.Errorf("no network of this project is running, and %s belongs to %s: to use that one, set --url 9000 or POSNET_URL",
+		client.DefaultURL, server)
 }

@@ -214,7 +214,9 @@ func (f *checkpointFlags) withTarget(run func(target checkpointTarget, name stri
 		}
 
 		if changesNetwork(cmd) {
-			f.warnOfEnvironment(cmd, network)
+			if err := f.checkEnvironment(cmd, network); err != nil {
+				return err
+			}
 		}
 
 		target := checkpointTarget{network: network}

@@ -99,8 +99,10 @@ func newControl(cmd *cobra.Command, change validatorChange, toRunning bool, resu
 		if err != nil {
 			return err
 		}
+		if err := f.checkEnvironment(cmd, n.Name); err != nil {
+			return err
+		}
 
-		f.warnOfEnvironment(cmd, n.Name)
 		validator = readNodeNames(n.Dir).resolve(validator)
 		if err := change(n, cmd.Context(), validator); err != nil {
 			return err
@@ -196,7 +198,6 @@ is already stopped.`,
 			return err
 		}
 
-		f.warnOfEnvironment(cmd, name)
 		printWarnings(cmd.ErrOrStderr(), localnet.DownWarnings(cmd.Context(), f.dir, name))
 		if err := localnet.Down(cmd.Context(), f.dir, name); err != nil {
 			return err

@@ -43,7 +43,9 @@ func (f *faultFlags) FaultTarget(cmd *cobra.Command) (livefault.Target, error) {
 		return nil, err
 	}
 	if changesNetwork(cmd) {
-		f.warnOfEnvironment(cmd, n.Name)
+		if err := f.checkEnvironment(cmd, n.Name); err != nil {
+			return nil, err
+		}
 	}
 	return n.Faults(), nil
 }

@@ -43,7 +43,7 @@ func (f *mineFlags) Miner(cmd *cobra.Command) (mining.Func, error) {
 	if url := os.Getenv("POSNET_URL"); url != "" && !f.isNamed(cmd) && f.scope.Origin != localnet.FromFlag {
 		n, err = findByURL(cmd.Context(), url, f.scope)
 	} else if n, err = localnet.Find(cmd.Context(), f.dir, f.network); err == nil {
-		f.warnOfEnvironment(cmd, n.Name)
+		err = f.checkEnvironment(cmd, n.Name)
 	}
 	if err != nil {
 		return nil, err

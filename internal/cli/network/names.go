@@ -22,6 +22,7 @@ type networkFlags struct {
 	allowsTest   bool           // the command may use the network of a surrounding test
 	scope        localnet.Scope // set by locate
 	isLocated    bool
+	hasArgument  bool // an argument names the network; set by merge
 }
 
 func (f *networkFlags) addDir(cmd *cobra.Command) {
@@ -63,6 +64,7 @@ func (f *networkFlags) admit(name string) (string, error) {
 // merge locates the directory, and returns the name of the network that an argument or --network selects; empty: neither does.
 func (f *networkFlags) merge(cmd *cobra.Command, argument string) (string, error) {
 	f.locate(cmd)
+	f.hasArgument = argument != ""
 	argument = networkName(f.dir, argument)
 	flag := networkName(f.dir, f.network)
 	if argument != "" && flag != "" {
@@ -87,9 +89,13 @@ func (f *networkFlags) selectStored(cmd *cobra.Command, args []string) (string, 
 	return selectNetwork(f.dir, args)
 }
 
-// warnOfEnvironment precedes each change of a network.
-func (f *networkFlags) warnOfEnvironment(cmd *cobra.Command, name string) {
-	endpoint.WarnOfOtherNetwork(cmd, f.dir, name)
+// checkEnvironment precedes each change of a network. down needs no check: it deletes nothing, and a script that cleans
+// up must not leave a network running.
+func (f *networkFlags) checkEnvironment(cmd *cobra.Command, name string) error {
+	if f.hasArgument {
+		return nil
+	}
+	return endpoint.CheckEnvironment(cmd, f.dir, name)
 }
 
 // changesNetwork is for the groups fault and checkpoint.

@@ -64,7 +64,9 @@ func (f *resetFlags) run(cmd *cobra.Command, args []string) error {
 	if err := checkReset(f.scope, name, len(args) > 0 || f.network != ""); err != nil {
 		return err
 	}
-	f.warnOfEnvironment(cmd, name)
+	if err := f.checkEnvironment(cmd, name); err != nil {
+		return err
+	}
 
 	n, err := localnet.Find(cmd.Context(), f.dir, name)
 	if errors.As(err, new(localnet.NotRunningError)) {

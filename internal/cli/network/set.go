@@ -93,8 +93,9 @@ func (f *setFlags) run(cmd *cobra.Command, args []string) error {
 	if err != nil {
 		return err
 	}
-
-	f.warnOfEnvironment(cmd, n.Name)
+	if err := f.checkEnvironment(cmd, n.Name); err != nil {
+		return err
+	}
 
 	names := readNodeNames(n.Dir)
 	for _, name := range f.remove {

@@ -12,8 +12,9 @@ const (
 	Start      = "start.json"
 	Retention  = "retention.json"
 	NetworkLog = "network.log"
-	NodeLog    = "node.log"  // in the directory of a validator
-	NodeKeys   = "keys.json" // likewise
+	NodeLog    = "node.log"    // in the directory of a validator
+	NodeKeys   = "keys.json"   // likewise
+	NodeConfig = "config.json" // likewise
 
 	// Checkpoints is a directory. The dot keeps it apart from those of validators.
 	Checkpoints = "checkpoints.d"

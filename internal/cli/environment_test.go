@@ -1,0 +1,42 @@
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/posnet/posnet/devnet/state"
+	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/localnet/layout"
+)
+
+func TestCommandsSpareAnotherNetworkThanTheEnvironments(t *testing.T) {
+	named := startClassroom(t)
+	dir := isolate(t)
+	t.Setenv("POSNET_URL", named.Nodes[0].Addresses().API)
+
+	own := *named.Genesis
+	own.Time++
+
+	stored, err := state.Open(dir, own.Name)
+	must(t, err)
+	stored.Close()
+	must(t, os.WriteFile(filepath.Join(dir, own.Name, layout.Genesis), own.Encode(), 0o600))
+
+	for _, line := range []string{"reset", "revert a", "checkpoint save a", "checkpoint delete a"} {
+		_, err := posnet(t.Context(), strings.Fields(line)...)
+		if err == nil || !strings.Contains(err.Error(), "POSNET_URL") || !localnet.HasChain(dir, own.Name) {
+			t.Fatalf("%s: got %v", line, err)
+		}
+	}
+
+	for _, line := range []string{"down", "checkpoint list", "reset " + own.Name} {
+		if _, err := posnet(t.Context(), strings.Fields(line)...); err != nil {
+			t.Errorf("%s: %v", line, err)
+		}
+	}
+	if localnet.HasChain(dir, own.Name) {
+		t.Error("a reset that names the network has kept its chain")
+	}
+}
