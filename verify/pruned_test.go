@@ -300,11 +300,13 @@ func TestPrunedAgainstFull(t *testing.T) {
 		blocks    []int
 		noOverlap bool
 		fault     uint64
+		complete  bool
 	}{
-		"complete and pruned": {[]*testchain.Chain{made, made}, []uint64{1, 12}, []int{40, 40}, false, 0},
-		"pruned and complete": {[]*testchain.Chain{made, made}, []uint64{12, 1}, []int{40, 30}, false, 0},
-		"no common height":    {[]*testchain.Chain{made, made}, []uint64{30, 1}, []int{40, 20}, true, 0},
-		"a fork":              {[]*testchain.Chain{made, forked}, []uint64{12, 20}, []int{40, 40}, false, 40},
+		"complete and pruned":   {[]*testchain.Chain{made, made}, []uint64{1, 12}, []int{40, 40}, false, 0, true},
+		"pruned and complete":   {[]*testchain.Chain{made, made, made}, []uint64{30, 5, 1}, []int{40, 20, 40}, false, 0, true},
+		"the archive is behind": {[]*testchain.Chain{made, made}, []uint64{12, 1}, []int{40, 30}, false, 0, false},
+		"no common height":      {[]*testchain.Chain{made, made}, []uint64{30, 1}, []int{40, 20}, true, 0, false},
+		"a fork":                {[]*testchain.Chain{made, forked}, []uint64{12, 20}, []int{40, 40}, false, 40, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var sources []source.Source
@@ -332,7 +334,10 @@ func TestPrunedAgainstFull(t *testing.T) {
 			noOverlap := func(c verify.Chain) bool {
 				return strings.Contains(strings.Join(c.Unverified, "\n"), "no valid block in common")
 			}
-			if noOverlap(r.Chains[1]) != c.noOverlap || noOverlap(r.Chains[0]) || r.Chains[0].Fault != nil {
+			if r.Complete != c.complete {
+				t.Errorf("complete is %v", r.Complete)
+			}
+			if slices.ContainsFunc(r.Chains, noOverlap) != c.noOverlap || noOverlap(r.Chains[0]) || r.Chains[0].Fault != nil {
 				t.Fatalf("%+v", r.Chains)
 			}
 			if f := r.Chains[1].Fault; (f == nil) != (c.fault == 0) || f != nil && (f.Height != c.fault || !strings.Contains(f.Reason, "forked")) {

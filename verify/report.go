@@ -11,8 +11,8 @@ import (
 // Report is the result for one or several sources of a network.
 type Report struct {
 	Sound bool `json:"sound"` // no fault was found
-	// Complete reports whether all chains were verified completely, from genesis. Otherwise see
-	// Chain.Unverified.
+	// Complete reports whether one chain was verified completely, from the genesis to the newest block of all
+	// sources. The others were then compared with it. Otherwise see Chain.Unverified.
 	Complete bool    `json:"complete"`
 	Network  Network `json:"network"`
 	Chains   []Chain `json:"chains"` // the longest first

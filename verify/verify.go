@@ -39,9 +39,11 @@ func Run(ctx context.Context, g *genesis.Genesis, sources []source.Source, trust
 	}
 
 	sources = slices.Clone(sources)
-	slices.SortStableFunc(sources, func(a, b source.Source) int { return cmp.Compare(b.Head(), a.Head()) })
+	slices.SortStableFunc(sources, func(a, b source.Source) int {
+		return cmp.Or(cmp.Compare(b.Head(), a.Head()), cmp.Compare(a.EarliestHeight(), b.EarliestHeight()))
+	})
 	longest := map[uint64]types.Hash{} // block hashes of the first source by height, if there are others
-	r := &Report{Sound: true, Complete: true, Network: Network{Name: g.Name, ID: g.Network()}}
+	r := &Report{Sound: true, Network: Network{Name: g.Name, ID: g.Network()}}
 	for i, s := range sources {
 		overlaps := i == 0
 		v := &verification{genesis: g, source: s, trusted: trusted, onBlock: func(p Progress) error {
@@ -73,7 +75,11 @@ func Run(ctx context.Context, g *genesis.Genesis, sources []source.Source, trust
 		if !overlaps && c.Blocks > 0 {
 			c.Unverified = append(c.Unverified, fmt.Sprintf("whether it is the same chain as that of %s: they have no valid block in common", sources[0].Label()))
 		}
-		r.Sound, r.Complete = r.Sound && c.Fault == nil, r.Complete && len(c.Unverified) == 0
+
+		// If a source has the whole chain, the first one has all blocks, too. So each block of the others is compared.
+		hasWholeChain := s.Head() == sources[0].Head() && len(c.Unverified) == 0
+		r.Complete = r.Complete || hasWholeChain
+		r.Sound = r.Sound && c.Fault == nil
 		r.Chains = append(r.Chains, c)
 	}
 	return r, nil

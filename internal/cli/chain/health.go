@@ -1,9 +1,11 @@
 package chain
 
 import (
+	"errors"
 	"fmt"
 	"time"
 
+	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/protocol/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -77,17 +79,21 @@ func ready(s message.Status, now time.Time) string {
 	return state
 }
 
-// verifyError returns why a verification has failed. trusted is the block of --trust, or nil.
+// verifyError returns why a verification has failed, or has left the result open. trusted is the block of --trust, or nil.
 func (f *verifyFlags) verifyError(r *verify.Report, trusted *verify.TrustedBlock) error {
 	if invalid := r.Fault(); invalid != nil {
 		return fmt.Errorf("the chain of %s is invalid: %w", invalid.Source, invalid.Fault)
 	}
+
+	lacksTrusted := trusted != nil && !r.Trusted()
 	switch longest := r.Chains[0]; {
-	case trusted == nil || r.Trusted():
-		return nil
-	case longest.Blocks == 0:
+	case lacksTrusted && longest.Blocks == 0:
 		return fmt.Errorf("--trust %s: the source has no blocks", f.trust)
-	default:
-		return fmt.Errorf("--trust %s: the source does not have this block: use a height from %d to %d", f.trust, max(1, longest.From-1), longest.Height)
+	case lacksTrusted:
+		return fmt.Errorf("--trust %s: the source does not have this block: use a height from %d to %d",
+			f.trust, max(1, longest.From-1), longest.Height)
+	case !r.Complete:
+		return usage.Unknown(errors.New("the chain was verified only in part: use a node that has executed all blocks up to the newest"))
 	}
+	return nil
 }

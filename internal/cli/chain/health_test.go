@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/cli/endpoint"
+	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/protocol/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -111,9 +112,29 @@ func TestVerifyError(t *testing.T) {
 		"none has it":                   {[]verify.Chain{valid}, trusted, "use a height from 4 to 9"},
 		"no blocks":                     {[]verify.Chain{{}}, trusted, "the source has no blocks"},
 	} {
-		err := new(verifyFlags).verifyError(&verify.Report{Chains: tt.chains}, tt.trusted)
+		err := new(verifyFlags).verifyError(&verify.Report{Chains: tt.chains, Complete: true}, tt.trusted)
 		if got := fmt.Sprint(err); !strings.Contains(got, tt.want) {
 			t.Errorf("%s: got %q, want %q", name, got, tt.want)
+		}
+	}
+}
+
+func TestPartialVerificationIsUnknown(t *testing.T) {
+	trusted := &verify.TrustedBlock{Height: 1}
+
+	for name, tt := range map[string]struct {
+		chain   verify.Chain
+		trusted *verify.TrustedBlock
+		want    int
+	}{
+		"no fault":                  {verify.Chain{}, nil, usage.ExitUnknown},
+		"with the trusted block":    {verify.Chain{Trusted: true}, trusted, usage.ExitUnknown},
+		"without the trusted block": {verify.Chain{}, trusted, usage.ExitFailed},
+		"a fault":                   {verify.Chain{Fault: &validation.ValidationError{}}, nil, usage.ExitFailed},
+	} {
+		err := new(verifyFlags).verifyError(&verify.Report{Chains: []verify.Chain{tt.chain}}, tt.trusted)
+		if err == nil || usage.ExitCode(err) != tt.want {
+			t.Errorf("%s: got %v, want the exit code %d", name, err, tt.want)
 		}
 	}
 }

@@ -52,7 +52,8 @@ what remains UNVERIFIED. If you know the hash of a block, pass it with --trust.
 The command then checks that the chain contains this block.
 
 If the chain is invalid, the command prints the first invalid height and exits
-with code 1.`,
+with code 1. If it could verify only a part, the exit code is 3. In a network's
+directory, one node with the whole chain is enough.`,
 		Example: `  posnet verify                                  # the local network
   posnet verify .posnet/quickstart               # all nodes of a stopped network
   posnet verify 127.0.0.1:9001 --plot draws.svg -o json
