@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -141,6 +142,16 @@ func TestSendBehindDroppedRecords(t *testing.T) {
 
 // interceptMerges forwards to a node, and replaces its response to each accepted merge. nil closes the connection.
 func interceptMerges(t *testing.T, address string, replace func(response []byte) []byte) string {
+	return interceptResponses(t, address, func(response []byte) []byte {
+		if bytes.HasPrefix(response, []byte(`{"status":202`)) {
+			return replace(response)
+		}
+		return response
+	})
+}
+
+// interceptResponses is like interceptMerges for all responses.
+func interceptResponses(t *testing.T, address string, replace func(response []byte) []byte) string {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		node, _, err := websocket.DefaultDialer.Dial("ws://"+address+"/ws", nil)
 		if err != nil {
@@ -155,7 +166,7 @@ func interceptMerges(t *testing.T, address string, replace func(response []byte)
 			defer to.Close()
 			for {
 				_, frame, _ := from.ReadMessage()
-				if bytes.HasPrefix(frame, []byte(`{"status":202`)) {
+				if from == node && frame != nil {
 					frame = replace(frame)
 				}
 				if frame == nil || to.WriteMessage(websocket.TextMessage, frame) != nil {
@@ -220,6 +231,40 @@ func TestUnknownResultHasID(t *testing.T) {
 	if r, err := n.Nodes[0].Dial().Record(t.Context(), result.ID); err != nil || r.State != message.Pooled {
 		t.Errorf("the node has %+v, %v", r, err)
 	}
+}
+
+// Another node may still have a mint that this one has dropped. A script that repeats it after exit code 1 would pay twice.
+func TestMintThatOneNodeDropsIsUnknown(t *testing.T) {
+	t.Parallel()
+
+	url := interceptResponses(t, startClassroom(t).Nodes[0].Addresses().API, func(response []byte) []byte {
+		return bytes.ReplaceAll(response, []byte(`"state":"pooled"`), []byte(`"state":"dropped"`))
+	})
+	if _, err := posnet(t.Context(), "mint", "dev0", "1", "--url", url); usage.ExitCode(err) != usage.ExitUnknown {
+		t.Errorf("got %v", err)
+	}
+}
+
+func TestNoTokensGoToTheIDOfARecord(t *testing.T) {
+	t.Parallel()
+
+	n := startNetwork(t, "pool.size >= 1")
+	url := n.Nodes[0].Addresses().API
+
+	// Half of all ids are valid keys.
+	var sent struct{ ID types.Hash }
+	var spent uint64
+	for ; spent == 0 || types.PublicKey(sent.ID).Check() != nil; spent++ {
+		out, err := posnet(t.Context(), "send", "--from=dev0", "--to=dev1", "1", "-ojson", "--url", url)
+		must(t, errors.Join(err, json.Unmarshal([]byte(out), &sent)))
+	}
+
+	for _, line := range []string{"send --from dev0 --to %s 5 --url %s", "mint %s 5 --url %s"} {
+		if _, err := posnet(t.Context(), strings.Fields(fmt.Sprintf(line, sent.ID, url))...); usage.ExitCode(err) != usage.ExitUsage {
+			t.Errorf("%s: got %v", line, err)
+		}
+	}
+	awaitSpent(t, n, spent)
 }
 
 // BenchmarkSend measures the time from connecting until a transfer is final, without the start of a process.

@@ -10,10 +10,11 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/cli/endpoint"
+	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/node/types"
 )
 
-// This file warns of accounts that the user probably does not mean. The commands succeed anyway, because scripts rely on them.
+// This file finds accounts that the user probably does not mean.
 
 // mixupTimeout limits a request that serves only a warning.
 const mixupTimeout = 3 * time.Second
@@ -35,18 +36,19 @@ func (a accountArgument) warnOfValidator(cmd *cobra.Command, c *endpoint.Connect
 	}
 }
 
-// warnOfRecordID warns if a receiver is the id of a record. Half of all ids are also valid public keys.
-func (a accountArgument) warnOfRecordID(cmd *cobra.Command, c *endpoint.Connection) {
+// checkRecordID returns an error if a receiver is the id of a record. Half of all ids are also valid public keys.
+func (a accountArgument) checkRecordID(ctx context.Context, c *endpoint.Connection) error {
 	key, isKeyed := a.account.Key()
 	if !isKeyed || a.keyName != "" {
-		return
+		return nil
 	}
 
-	ctx, cancel := context.WithTimeout(cmd.Context(), mixupTimeout)
+	ctx, cancel := context.WithTimeout(ctx, endpoint.RequestTimeout)
 	defer cancel()
 
 	if _, err := c.Record(ctx, types.Hash(key)); err == nil {
-		fmt.Fprintf(cmd.ErrOrStderr(), "Warning: the receiver %s is the id of a record, so no key can spend its tokens: "+
-			"use the account that posnet key list shows\n", a.account)
+		return usage.Errorf("the receiver %s is the id of a record, so no key could spend its tokens: "+
+			"use the account that posnet key list shows", a.account)
 	}
+	return nil
 }

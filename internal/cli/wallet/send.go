@@ -153,9 +153,11 @@ func (f *submitFlags) transfer(cmd *cobra.Command, record types.Record, to accou
 	if err != nil {
 		return err
 	}
+	if err := to.checkRecordID(cmd.Context(), s.connection); err != nil {
+		return err
+	}
 
 	to.warnOfValidator(cmd, s.connection)
-	to.warnOfRecordID(cmd, s.connection)
 
 	record.Receiver = cmp.Or(receiver, s.sender)
 	r, err := s.submit(record)

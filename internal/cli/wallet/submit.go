@@ -144,9 +144,6 @@ func (s *submitter) submit(record types.Record) (receipt, error) {
 		return r, s.droppedError(outcome, err)
 	case errors.Is(err, client.ErrReverted): // resolve would only repeat this
 		return r, errors.Join(usage.Unknown(s.unknownError(outcome, err)), s.printForPrograms(r))
-	case record.Type == types.Transfer && errors.Is(err, client.ErrDroppedByNode):
-		// Scripts rely on exit code 1 of send and mint, and on the first words.
-		err = fmt.Errorf("the record was dropped: record %s: %s", outcome.ID, outcome.Reason)
 	default:
 		s.noteRemedy()
 		err = usage.Unknown(s.unknownError(outcome, err))
