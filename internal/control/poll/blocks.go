@@ -65,14 +65,15 @@ func (p *Poller) fetchReferenceBlocks(ctx context.Context, c Client) {
 	head.Blocks = map[uint64]types.Hash{}
 
 	for _, n := range p.nodes {
-		if n.Status == nil || n.Status.Height == 0 || len(head.Blocks) == maxReferenceBlocks {
+		height := n.knownHeight()
+		if height == 0 || len(head.Blocks) == maxReferenceBlocks {
 			continue
 		}
-		if hasCommonBlock := n.Status.Height+uint64(len(head.Winners)) > head.Status.Height; hasCommonBlock {
+		if hasCommonBlock := height+uint64(len(head.Winners)) > head.Status.Height; hasCommonBlock {
 			continue
 		}
 
-		winners, err := c.WinnersUpTo(ctx, n.Status.Height, 1)
+		winners, err := c.WinnersUpTo(ctx, height, 1)
 		if err != nil {
 			continue // the head may have pruned this block
 		}

@@ -2,13 +2,19 @@ package poll_test
 
 import (
 	"cmp"
+	"context"
 	"io"
 	"maps"
 	"slices"
 	"testing"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
 )
 
 func TestWinnersOfANode(t *testing.T) {
@@ -105,4 +111,36 @@ func TestOldestBlock(t *testing.T) {
 			t.Errorf("%s: got %+v after %d requests, want block %d after %d", step.name, got, requests, step.want, step.wantRequests)
 		}
 	}
+}
+
+func TestForkOutlastsTheTimeoutsOfANode(t *testing.T) {
+	s := newScript(100)
+	s.nodes["v1"].alterBlock = func(w *message.Winner) { w.Hash[0]++ }
+	s.nodes["v1"].status.HeadHash = types.Hash{1}
+
+	expectFork := func(when string, want bool) {
+		t.Helper()
+
+		var o conditions.Observation
+		for _, n := range s.pollAfter(time.Second).Nodes {
+			o.Nodes = append(o.Nodes, n.Node)
+		}
+		status := conditions.Status(o, v1alpha1.PosNetworkStatus{})
+		if got := meta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionDiverged); got != want {
+			t.Errorf("%s: Diverged is %v", when, got)
+		}
+	}
+	expectFork("at first", true)
+
+	s.nodes["v1"].err = context.DeadlineExceeded
+	for range 3 {
+		expectFork("after a timeout", true)
+	}
+
+	s.changeAll(func(n *scriptedNode) { n.status.Height = 200 })
+	expectFork("when the others are far ahead", true)
+
+	s.nodes["v1"].err, s.nodes["v1"].alterBlock = nil, nil
+	s.nodes["v1"].status.HeadHash = types.Hash{}
+	expectFork("when it has their chain", false)
 }

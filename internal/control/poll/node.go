@@ -57,6 +57,10 @@ func (p *Poller) Ask(ctx context.Context, n *Node, c Client) error {
 		}
 	}
 
+	if n.Status == nil { // those from before a timeout are outdated
+		n.Blocks = nil
+	}
+
 	n.OldestBlock = n.findOldestBlock(ctx, c, &status, winners)
 	n.timeouts, n.Err = 0, nil
 	n.Status, n.Winners = &status, winners
@@ -78,7 +82,27 @@ func (n *Node) Fail(err error) {
 	}
 
 	n.Err, n.Mismatch = err, ""
+	if !IsTimeout(err) {
+		n.forget()
+		return
+	}
+
+	// A slow node still has its blocks, so a fork does not end with its responses.
+	blocks := n.BlockHashes()
 	n.forget()
+	n.Blocks = blocks
+}
+
+// knownHeight returns the height of the newest block that the node is known to have.
+func (n *Node) knownHeight() (height uint64) {
+	if n.Status != nil {
+		return n.Status.Height
+	}
+
+	for h := range n.Blocks {
+		height = max(height, h)
+	}
+	return height
 }
 
 func (n *Node) forget() {

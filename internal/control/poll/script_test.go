@@ -33,7 +33,7 @@ type scriptedNode struct {
 
 func (n *scriptedNode) Status(context.Context) (message.Status, error) {
 	s := n.status
-	s.HeadHash = types.SumHash(fmt.Append(nil, s.Height))
+	s.HeadHash = cmp.Or(s.HeadHash, blockHash(s.Height))
 	s.Evidence = len(n.evidence.Evidence) + len(n.evidence.Proposals)
 
 	return s, n.err
