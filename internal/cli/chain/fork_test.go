@@ -34,16 +34,16 @@ func TestForkError(t *testing.T) {
 		"it has recovered":             {same: "bob carol", exited: "carol"},
 		"it has recovered, and leads":  {same: "bob", exited: "alice"},
 	} {
-		c := comparison{longest: "alice", exited: strings.Fields(tt.exited)}
+		c := comparison{longest: "alice", validators: validators, exited: strings.Fields(tt.exited)}
 		for _, node := range strings.Fields(tt.same) {
-			c.add(message.Status{Name: node, Height: 3, HeadHash: ours}, ours)
+			c.add(message.Status{Name: node, Height: 3, HeadHash: ours}, "alice", ours)
 		}
 		for _, node := range strings.Fields(tt.other) {
-			c.add(message.Status{Name: node, Height: 3, HeadHash: theirs}, ours)
+			c.add(message.Status{Name: node, Height: 3, HeadHash: theirs}, "alice", ours)
 		}
 
 		var wiped string
-		err := c.forkError(validators, func(args ...string) string {
+		err := c.forkError(func(args ...string) string {
 			if args[0] == "fault" {
 				wiped = args[2]
 			}
@@ -56,16 +56,17 @@ func TestForkError(t *testing.T) {
 }
 
 func TestOnlyNodesOfOneHistoryAreComparable(t *testing.T) {
-	longest := message.Status{Height: 9, NetworkID: types.Hash{1}, Reverts: 1}
+	longest := message.Status{Height: 9, EarliestHeight: 4, NetworkID: types.Hash{1}, Reverts: 1}
 
 	for name, tt := range map[string]struct {
 		change func(*message.Status)
 		want   bool
 	}{
-		"behind":           {func(s *message.Status) { s.Height = 1 }, true},
-		"without blocks":   {func(s *message.Status) { s.Height = 0 }, false},
-		"already reverted": {func(s *message.Status) { s.Reverts = 2 }, false},
-		"already reset":    {func(s *message.Status) { s.NetworkID = types.Hash{2} }, false},
+		"behind":             {func(s *message.Status) { s.Height = 4 }, true},
+		"at a pruned height": {func(s *message.Status) { s.Height = 3 }, false},
+		"without blocks":     {func(s *message.Status) { s.Height = 0 }, false},
+		"already reverted":   {func(s *message.Status) { s.Reverts = 2 }, false},
+		"already reset":      {func(s *message.Status) { s.NetworkID = types.Hash{2} }, false},
 	} {
 		node := longest
 		tt.change(&node)

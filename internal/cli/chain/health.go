@@ -1,8 +1,10 @@
 package chain
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/posnet/posnet/internal/cli/usage"
@@ -77,6 +79,30 @@ func ready(s message.Status, now time.Time) string {
 		state += ", " + s.Faults.String()
 	}
 	return state
+}
+
+// readiness returns the cell READY.
+func (r *report) readiness(now time.Time) string {
+	switch {
+	case r.forkErr != nil:
+		return "no, forked"
+	case r.unknownErr != nil && statusError(r.Status, now) == nil:
+		return "unknown"
+	}
+	return ready(r.Status, now)
+}
+
+// withComparison returns the report for programs. A node knows of no fork, so it calls itself ready in spite of one.
+func (r *report) withComparison() *report {
+	err := cmp.Or(r.forkErr, r.unknownErr)
+	if err == nil {
+		return r
+	}
+
+	changed := *r
+	changed.Status.Ready = false
+	changed.Status.NotReadyReason, _, _ = strings.Cut(err.Error(), "\n") // without the remedies
+	return &changed
 }
 
 // verifyError returns why a verification has failed, or has left the result open. trusted is the block of --trust, or nil.

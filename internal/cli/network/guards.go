@@ -72,8 +72,11 @@ func (f *upFlags) checkHibernation(n *v1alpha1.PosNetwork) error {
 	return nil
 }
 
-// checkUntil returns an error if a network has stopped below the height of --until.
+// checkUntil returns an error if a network has stopped below the height of --until, or has reached it with a fork.
 func (f *upFlags) checkUntil(stopped *v1alpha1.PosNetwork, until uint64) error {
+	if until > 0 && stopped.Status.Phase == v1alpha1.PhaseDiverged {
+		return fmt.Errorf("the chain of network %s has forked: its validators have different blocks", stopped.Name)
+	}
 	if height := uint64(stopped.Status.Height); height < until {
 		return fmt.Errorf("network %s was stopped at height %d, before --until %s", stopped.Name, height, f.until)
 	}

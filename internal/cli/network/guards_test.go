@@ -96,6 +96,16 @@ func TestCheckUntil(t *testing.T) {
 	}
 }
 
+func TestUntilFailsWithAFork(t *testing.T) {
+	n := &v1alpha1.PosNetwork{Status: v1alpha1.PosNetworkStatus{Height: 10, Phase: v1alpha1.PhaseDiverged}}
+
+	for until, want := range map[uint64]string{0: "", 10: "forked"} {
+		if err := new(upFlags).checkUntil(n, until); !matches(err, want) {
+			t.Errorf("until %d: got %v", until, err)
+		}
+	}
+}
+
 func TestForkSnapshotName(t *testing.T) {
 	s := new(genesis.Snapshot)
 	usual := snapshotName(s)

@@ -62,7 +62,7 @@ func runWithCommand(ctx context.Context, o devnet.RunOptions, args []string) err
 			return errors.New("interrupted before the command started")
 		}
 
-		n, _, err := findByPID(ctx, dir, os.Getpid())
+		n, err := findReady(ctx, dir)
 		if err != nil {
 			return err
 		}

@@ -113,6 +113,9 @@ func runDetached(ctx context.Context, o devnet.RunOptions) error {
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
 
 	o.Use = func(ctx context.Context, _ string) error {
+		if _, err := findReady(ctx, o.Dir); err != nil {
+			return err
+		}
 		if _, err := io.WriteString(o.Err, readyLine); err != nil {
 			return err // the parent was killed, and the user does not expect a network
 		}

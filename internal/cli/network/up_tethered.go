@@ -33,7 +33,7 @@ func (f *upFlags) runTethered(ctx context.Context, o devnet.RunOptions, out io.W
 	usage.OmitFlagCompletion()
 	o.RunCommand = runHosted
 	o.Use = func(ctx context.Context, _ string) error {
-		n, _, err := findByPID(ctx, o.Dir, os.Getpid())
+		n, err := findReady(ctx, o.Dir)
 		if err != nil {
 			return err
 		}
