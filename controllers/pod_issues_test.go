@@ -139,12 +139,14 @@ func TestMountFailures(t *testing.T) {
 		}
 	}
 	// Kubernetes reports once that a volume is still attached to another node, such as a lost one.
-	e := &fakeEventReader{items: []corev1.Event{
-		{Reason: "FailedAttachVolume", InvolvedObject: corev1.ObjectReference{UID: "pod"}, LastTimestamp: timeAt(-19), Message: "Multi-Attach error for volume \"pvc-1\""},
-	}}
-	got, err := newPodDiagnosis(newEventLookup(e, clock.RealClock{})).issues(t.Context(), s, now)
-	if want := "pod alpha-a-0 cannot start: Multi-Attach error for volume \"pvc-1\""; err != nil || got["a"].Message != want {
-		t.Errorf("volume of another node: got %q, %v, want %q", got["a"].Message, err, want)
+	for _, message := range []string{`Multi-Attach error for volume "pvc-1"`, `Waiting for detach for volume "pvc-1"`} {
+		e := &fakeEventReader{items: []corev1.Event{
+			{Reason: "FailedAttachVolume", InvolvedObject: corev1.ObjectReference{UID: "pod"}, LastTimestamp: timeAt(-19), Message: message},
+		}}
+		got, err := newPodDiagnosis(newEventLookup(e, clock.RealClock{})).issues(t.Context(), s, now)
+		if want := "pod alpha-a-0 cannot start: " + message; err != nil || got["a"].Message != want {
+			t.Errorf("volume of another node: got %q, %v, want %q", got["a"].Message, err, want)
+		}
 	}
 }
 
