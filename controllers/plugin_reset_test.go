@@ -252,3 +252,29 @@ func TestNightlyReset(t *testing.T) {
 		t.Errorf("the role can reset another network: %v", err)
 	}
 }
+
+func TestNoFalseResetAfterARestore(t *testing.T) {
+	t.Parallel()
+	r, s := newQuickstartEnv(t)
+	job := s.applyNightlyJob()
+	old := r.saveChain("quickstart")
+
+	r.delete(r.get("quickstart")) // its data is retained, as if a backup had brought it back
+	r.awaitNoPods("quickstart")
+	r.deploy("quickstart", quickstartSpec+ledgerWith(5)+old.request())
+	r.awaitReady("quickstart")
+
+	r.run("reset --yes", usage.ExitFailed, "spec.reset")
+	if err := job.run("quickstart"); err == nil {
+		t.Error("the Job has succeeded without a reset")
+	}
+	if id := r.get("quickstart").Status.NetworkID; id != old.id {
+		t.Fatalf("the restored chain %s is replaced by %s", old.id, id)
+	}
+
+	r.deploy("quickstart", quickstartSpec+ledgerWith(5))
+	r.await("quickstart", "the request is gone", func(n *v1alpha1.PosNetwork) bool { return n.Status.Reset == nil })
+	if err := job.run("quickstart"); err != nil || r.get("quickstart").Status.NetworkID == old.id {
+		t.Errorf("the Job has not reset the chain: %v", err)
+	}
+}

@@ -135,6 +135,25 @@ func TestNewNetworkIgnoresACopiedRequest(t *testing.T) {
 	c.wantResetState(v1alpha1.ResetIgnored)
 }
 
+func TestRequestOfANewNetworkSparesItsRestoredChain(t *testing.T) {
+	c := newRunningCluster(t, v1alpha1.RetainVolumes)
+	old := c.chainObjects()
+	id := c.requestReset()
+	update(c, alpha.Name, &v1alpha1.PosNetwork{}, func(n *v1alpha1.PosNetwork) { n.Status = v1alpha1.PosNetworkStatus{} })
+
+	c.reconcileOften()
+	if status := c.network().Status; status.NetworkID != id || !maps.Equal(old, c.chainObjects()) {
+		t.Fatalf("the restored chain is deleted: %+v", status.Reset)
+	}
+	c.wantResetState(v1alpha1.ResetComplete)
+	c.wantWarning("ResetIgnored", "spec.reset")
+
+	c.edit(func(s *v1alpha1.PosNetworkSpec) { s.Reset = nil }) // as the Warning advises
+	c.reconcile()
+	c.requestReset()
+	c.wantNewChain(old)
+}
+
 func TestResetDeletesNothingUnlessItCanSucceed(t *testing.T) {
 	editing := func(change func(*v1alpha1.PosNetworkSpec)) func(*memoryCluster) {
 		return func(c *memoryCluster) { c.edit(change) }

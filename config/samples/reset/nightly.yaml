@@ -49,13 +49,18 @@ spec:
               resources: *small
               args: [wait, posnet/quickstart, --for=condition=Ready, --timeout=10m]
 
-          # This fails if the operator or its CRD is too old, and has ignored the request.
+          # This fails if the operator has ignored the request, for example because a restored manifest already had the same one.
           containers:
             - name: check
               image: *image
               securityContext: *restricted
               resources: *small
-              args: [wait, posnet/quickstart, "--for=jsonpath={.status.reset.state}=Complete", --timeout=10s]
+              args:
+                - get
+                - posnet/quickstart
+                - >-
+                  --output=go-template={{if or (ne .status.reset.state "Complete") (eq .status.reset.networkId .status.networkId)}}
+                  {{template "the chain was not reset: see status.reset"}}{{end}}
 ---
 apiVersion: v1
 kind: ServiceAccount

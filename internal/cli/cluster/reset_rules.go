@@ -79,6 +79,8 @@ func resetPendingReason(requested, n *v1alpha1.PosNetwork, waited time.Duration)
 		return "waiting for the operator", nil
 	case n.Status.Reset == nil:
 		return "", errors.New("the operator is older than 0.6.0, and ignores spec.reset: upgrade it")
+	case reset.HasState(n, v1alpha1.ResetComplete): // a restored manifest has the same request
+		return "", errors.New(n.Status.Reset.Message)
 	}
 
 	return resetObstacle(n)

@@ -72,6 +72,17 @@ func TestReset(t *testing.T) {
 			args: args, code: usage.ExitFailed,
 			prepare: before(func(m *memoryCluster) { m.network.Status.Reset = &v1alpha1.ResetStatus{State: v1alpha1.ResetRunning} }),
 		},
+		"a restored manifest has the same request": {
+			args: args, code: usage.ExitFailed, text: "the cause",
+			prepare: before(func(m *memoryCluster) {
+				m.network.Spec.Reset = &v1alpha1.Reset{NetworkID: oldID}
+				m.network.Status.Reset = &v1alpha1.ResetStatus{NetworkID: oldID, State: v1alpha1.ResetComplete, Message: "the cause"}
+			}),
+		},
+		"the operator takes the request as done": {
+			args: args, prepare: reports(oldID, v1alpha1.ResetComplete, readyConditions()...),
+			code: usage.ExitFailed, seconds: 2, writes: withdrawn("2s"),
+		},
 		"an older CRD": {
 			args: args, prepare: before(func(m *memoryCluster) { m.hasOlderCRD = true }), code: usage.ExitFailed, text: "CRD", writes: request,
 		},

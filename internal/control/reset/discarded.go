@@ -9,6 +9,9 @@ import (
 // A backup can bring back a chain that a reset has deleted, while Git still has the request, or applies it again. The
 // restored Secret does not know of that reset, so the status remembers it. Such a request is done.
 //
+// A new PosNetwork has no such memory. But a request that precedes the id in its status cannot have been copied from that
+// status. It has come with the manifest, as in a restore, and is done too.
+//
 // To delete the restored chain again, a user runs the command, which always names the current chain. Or the user
 // follows the message of the status, and removes the request. The status then forgets that chain, and a new request acts.
 
@@ -21,9 +24,10 @@ func shortID(id string) string { return id[:min(len(id), shortIDDigits)] }
 func (f Facts) isDone() bool {
 	status := f.Network.Status
 	wasDiscarded := slices.Contains(status.DiscardedChains, shortID(f.ChainID))
-	wasForAnotherChain := HasState(f.Network, v1alpha1.ResetIgnored) && status.NetworkID != "" && status.NetworkID != f.ChainID
+	wasForAnotherChain := HasState(f.Network, v1alpha1.ResetIgnored) && status.NetworkID != f.ChainID
+	precedesChain := status.NetworkID == "" || wasForAnotherChain
 
-	return HasState(f.Network, v1alpha1.ResetComplete) || wasForAnotherChain || (wasDiscarded && !f.IsFromCommand())
+	return HasState(f.Network, v1alpha1.ResetComplete) || precedesChain || (wasDiscarded && !f.IsFromCommand())
 }
 
 // DiscardedChains returns the value of status.discardedChains.

@@ -193,15 +193,15 @@ func TestCommandResetsARestoredChain(t *testing.T) {
 }
 
 func TestRequestOfANewNetworkSparesALaterRestore(t *testing.T) {
-	for first, want := range map[string]reset.Step{"fresh": reset.None, "": reset.Prepare} { // without a chain, it was only slow to load
+	for _, first := range []string{"fresh", ""} { // the chain of the first status
 		r := newRequest("helm Apply")
 		r.ChainID = first
 		r.writeStatus()
 
 		r.ChainID = "old"
-		r.wantStep(t, want)
+		r.wantStep(t, reset.None)
 		r.writeStatus()
-		r.wantStep(t, want)
+		r.wantStep(t, reset.None)
 	}
 }
 

@@ -157,7 +157,8 @@ func (f Facts) Status() *v1alpha1.ResetStatus {
 		}
 		return waiting
 	case n.Spec.Reset.NetworkID == f.ChainID:
-		return report(v1alpha1.ResetComplete, "this chain was restored after its reset: to delete it again, first remove spec.reset")
+		return report(v1alpha1.ResetComplete, "spec.reset deletes nothing, because this chain was restored after that request: "+
+			"to delete the chain, first remove spec.reset")
 	case slices.Contains(f.Discarded, n.Spec.Reset.NetworkID), HasState(n, v1alpha1.ResetRunning, v1alpha1.ResetComplete):
 		return report(v1alpha1.ResetComplete, "the old chain is deleted")
 	}

@@ -19,6 +19,7 @@ func TestStep(t *testing.T) {
 	commit := func(f *reset.Facts) { f.Network.Status = f.Committed("next") }
 	pause := func(f *reset.Facts) { f.Network.Spec.Paused = true }
 	withdraw := func(f *reset.Facts) { f.Network.Spec.Reset = nil }
+	recreate := func(f *reset.Facts) { f.Network.Status = v1alpha1.PosNetworkStatus{} }
 	deleteAll := func(f *reset.Facts) { f.HasOldObjects = false }
 	run := func(f *reset.Facts) { f.ChainID = "next" }
 	complete := func(f *reset.Facts) { f.Network.Status.Reset.State = v1alpha1.ResetComplete }
@@ -28,24 +29,26 @@ func TestStep(t *testing.T) {
 		step    reset.Step
 		state   v1alpha1.ResetState
 	}{
-		"a request":              {nil, reset.Prepare, v1alpha1.ResetWaiting},
-		"none":                   {[]change{withdraw}, reset.None, ""},
-		"for another chain":      {[]change{run}, reset.None, v1alpha1.ResetIgnored},
-		"for an earlier one":     {[]change{func(f *reset.Facts) { f.Discarded = f.NextDiscarded() }, run}, reset.None, v1alpha1.ResetComplete},
-		"paused":                 {[]change{pause}, reset.Wait, v1alpha1.ResetWaiting},
-		"not committed":          {[]change{prepare}, reset.Abandon, v1alpha1.ResetWaiting},
-		"committed":              {[]change{prepare, commit}, reset.Delete, v1alpha1.ResetRunning},
-		"then paused":            {[]change{prepare, commit, pause}, reset.Wait, v1alpha1.ResetRunning},
-		"withdrawn too late":     {[]change{prepare, commit, withdraw}, reset.Delete, v1alpha1.ResetRunning},
-		"all is deleted":         {[]change{prepare, commit, deleteAll}, reset.Install, v1alpha1.ResetRunning},
-		"installed":              {[]change{commit, run}, reset.None, v1alpha1.ResetComplete},
-		"the Secret is lost":     {[]change{commit}, reset.Prepare, v1alpha1.ResetWaiting},
-		"the Secret is restored": {[]change{commit, run, complete, prepare}, reset.Abandon, v1alpha1.ResetComplete},
-		"that of another reset":  {[]change{prepare, commit, func(f *reset.Facts) { f.PreparedID = "x" }}, reset.Abandon, v1alpha1.ResetWaiting},
-		"the chain is restored":  {[]change{commit, complete}, reset.None, v1alpha1.ResetComplete},
+		"a request":               {nil, reset.Prepare, v1alpha1.ResetWaiting},
+		"none":                    {[]change{withdraw}, reset.None, ""},
+		"for another chain":       {[]change{run}, reset.None, v1alpha1.ResetIgnored},
+		"for an earlier one":      {[]change{func(f *reset.Facts) { f.Discarded = f.NextDiscarded() }, run}, reset.None, v1alpha1.ResetComplete},
+		"before the first status": {[]change{recreate}, reset.None, v1alpha1.ResetComplete},
+		"paused":                  {[]change{pause}, reset.Wait, v1alpha1.ResetWaiting},
+		"not committed":           {[]change{prepare}, reset.Abandon, v1alpha1.ResetWaiting},
+		"committed":               {[]change{prepare, commit}, reset.Delete, v1alpha1.ResetRunning},
+		"then paused":             {[]change{prepare, commit, pause}, reset.Wait, v1alpha1.ResetRunning},
+		"withdrawn too late":      {[]change{prepare, commit, withdraw}, reset.Delete, v1alpha1.ResetRunning},
+		"all is deleted":          {[]change{prepare, commit, deleteAll}, reset.Install, v1alpha1.ResetRunning},
+		"installed":               {[]change{commit, run}, reset.None, v1alpha1.ResetComplete},
+		"the Secret is lost":      {[]change{commit}, reset.Prepare, v1alpha1.ResetWaiting},
+		"the Secret is restored":  {[]change{commit, run, complete, prepare}, reset.Abandon, v1alpha1.ResetComplete},
+		"that of another reset":   {[]change{prepare, commit, func(f *reset.Facts) { f.PreparedID = "x" }}, reset.Abandon, v1alpha1.ResetWaiting},
+		"the chain is restored":   {[]change{commit, complete}, reset.None, v1alpha1.ResetComplete},
 	} {
 		f := reset.Facts{Network: &v1alpha1.PosNetwork{}, ChainID: "old", HasOldObjects: true}
 		f.Network.Spec.Reset = &v1alpha1.Reset{NetworkID: "old"}
+		f.Network.Status.NetworkID = "old"
 		for _, apply := range tt.changes {
 			apply(&f)
 		}

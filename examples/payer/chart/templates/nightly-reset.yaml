@@ -42,10 +42,15 @@ spec:
               {{- include "payer.kubectl" . | nindent 14 }}
               args: [wait, {{ $network }}, --for=condition=Ready, --timeout=10m]
           containers:
-            # This fails if the operator has ignored the request.
+            # This fails if the operator has ignored the request, for example because restored values already had the same one.
             - name: check
               {{- include "payer.kubectl" . | nindent 14 }}
-              args: [wait, {{ $network }}, "--for=jsonpath={.status.reset.state}=Complete", --timeout=10s]
+              args:
+                - get
+                - {{ $network }}
+                - >-
+                  --output=go-template={{`{{if or (ne .status.reset.state "Complete") (eq .status.reset.networkId .status.networkId)}}
+                  {{template "the chain was not reset: see status.reset"}}{{end}}`}}
 ---
 apiVersion: v1
 kind: ServiceAccount
