@@ -18,6 +18,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
@@ -59,8 +60,18 @@ func Add(m manager.Manager, monitor *nodemonitor.Monitor) error {
 	r := &Reconciler{client: m.GetClient(), apiReader: m.GetAPIReader(), monitor: monitor, slot: make(chan struct{}, 1), saving: map[string]saveTask{}}
 	return ctrl.NewControllerManagedBy(m).Named("possnapshot").
 		For(stored.Kind(v1alpha1.SnapshotKind), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
-		Owns(&corev1.ConfigMap{}).
+		Watches(&corev1.ConfigMap{}, handler.EnqueueRequestsFromMapFunc(snapshotOf)).
 		Complete(r)
+}
+
+// snapshotOf uses the label of a ConfigMap, because one that is kept has no owner.
+func snapshotOf(_ context.Context, configMap client.Object) []ctrl.Request {
+	name, exists := configMap.GetLabels()[labelSnapshot]
+	if !exists {
+		return nil
+	}
+
+	return []ctrl.Request{{NamespacedName: client.ObjectKey{Namespace: configMap.GetNamespace(), Name: name}}}
 }
 
 // Reconcile implements reconcile.Reconciler. It waits only for the API server.
@@ -211,9 +222,9 @@ func (r *Reconciler) createConfigMap(ctx context.Context, s *v1alpha1.PosSnapsho
 }
 
 // adopt makes a snapshot the owner of a ConfigMap that was created before, and the ConfigMap
-// immutable.
+// immutable. It leaves one that is kept.
 func (r *Reconciler) adopt(ctx context.Context, s *v1alpha1.PosSnapshot, c *corev1.ConfigMap) error {
-	if metav1.IsControlledBy(c, s) {
+	if metav1.IsControlledBy(c, s) || metav1.HasAnnotation(c.ObjectMeta, annotationKept) {
 		return nil
 	}
 	u := &unstructured.Unstructured{Object: map[string]any{"immutable": true}}

@@ -1,12 +1,12 @@
 package gitops_test
 
 import (
+	"fmt"
 	"os"
 	"regexp"
 	"strings"
 	"testing"
 
-	"github.com/fluxcd/pkg/ssa"
 	"github.com/fluxcd/pkg/ssa/utils"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -14,31 +14,31 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/test/kubetest"
+	"github.com/posnet/posnet/test/await"
 )
 
-// readSnapshots returns the PosSnapshot of the manual's recipe, and a copy without its annotations, which a tool must delete.
-func readSnapshots(t *testing.T, namespace string) (recipe, bare *unstructured.Unstructured) {
+// readSnapshot returns the PosSnapshot of the manual's recipe.
+func readSnapshot(t *testing.T, namespace string) *unstructured.Unstructured {
 	t.Helper()
 	page, err := os.ReadFile(root + "docs/reset.md")
 	check(t, err)
 
 	block := regexp.MustCompile("apiVersion: .*\nkind: PosSnapshot\n[^`]*").Find(page)
-	recipe, err = utils.ReadObject(strings.NewReader(string(block)))
+	recipe, err := utils.ReadObject(strings.NewReader(string(block)))
 	check(t, err)
 	recipe.SetNamespace(namespace)
 
-	bare = recipe.DeepCopy()
-	bare.SetName("bare")
-	bare.SetAnnotations(nil)
-
-	return recipe, bare
+	return recipe
 }
 
-func TestSnapshotSurvivesHelmsRollback(t *testing.T) {
+func TestAccountsSurviveHelmsRollback(t *testing.T) {
 	e := newTestEnv(t)
 	h := newHelm(e)
-	recipe, bare := readSnapshots(t, e.namespace)
+	recipe := readSnapshot(t, e.namespace)
+
+	// No reset waits for this snapshot. Its ConfigMap shows when the garbage collector has acted on the rollback.
+	other := recipe.DeepCopy()
+	other.SetName("other")
 
 	spec := fields{"validators": validators(10), "builder": fields{"when": "idle >= duration('1s')", "interval": "250ms"}}
 	check(t, h.deploy(spec))
@@ -46,45 +46,52 @@ func TestSnapshotSurvivesHelmsRollback(t *testing.T) {
 
 	t.Log("one upgrade saves and resets, and is rolled back when the chain is gone")
 	spec["reset"] = fields{"networkId": old, "afterSnapshot": recipe.GetName()}
-	check(t, h.upgrade(fields{"spec": spec, "objects": []any{recipe.Object, bare.Object}}))
+	check(t, h.upgrade(fields{"spec": spec, "objects": []any{recipe.Object, other.Object}}))
 	e.await("there is a new chain", func(n *v1alpha1.PosNetwork) bool { return n.Status.NetworkID != old })
+	saved := e.awaitSaved(recipe.GetName())
+	e.awaitSaved(other.GetName())
+
 	check(t, h.rollBack())
 	next := e.awaitReady().Status.NetworkID
+	e.awaitDeleted(recipe.GetName(), &v1alpha1.PosSnapshot{})
+	e.awaitDeleted(v1alpha1.SnapshotConfigMap(other.GetName()), &corev1.ConfigMap{})
 
-	if err := e.client.Get(t.Context(), client.ObjectKeyFromObject(bare), bare); !apierrors.IsNotFound(err) {
-		t.Fatalf("the rollback has not deleted the snapshot without annotations: %v", err)
+	t.Log("a new PosSnapshot has the old accounts, and does not take them with it either")
+	for range 2 {
+		e.program("kubectl").MustRun(e, "delete", "possnapshot", recipe.GetName(), "--ignore-not-found", "--cascade=foreground")
+		check(t, e.client.Create(t.Context(), recipe.DeepCopy()))
+		if got := e.awaitSaved(recipe.GetName()); got.NetworkID != old || got.AccountsHash != saved.AccountsHash {
+			t.Fatalf("the snapshot has %+v, want %+v of the chain %s", got, saved, old)
+		}
 	}
 
-	var saved v1alpha1.PosSnapshot
-	check(t, e.client.Get(t.Context(), client.ObjectKeyFromObject(recipe), &saved))
-	check(t, e.client.Get(t.Context(), client.ObjectKey{Namespace: e.namespace, Name: "posnet-snapshot-" + saved.Name}, &corev1.ConfigMap{}))
-	if saved.Status.NetworkID != old {
-		t.Fatalf("the snapshot has saved the chain %q, want %s", saved.Status.NetworkID, old)
-	}
-
-	t.Log("a chain can start with its accounts")
-	spec["reset"] = fields{"networkId": next, "snapshot": saved.Name}
+	t.Log("a chain can start with them")
+	spec["reset"] = fields{"networkId": next, "snapshot": recipe.GetName()}
 	check(t, h.deploy(spec))
 	e.await("there is a third chain", func(n *v1alpha1.PosNetwork) bool { return n.Status.NetworkID != next })
 	e.awaitReady()
 }
 
-func TestSnapshotSurvivesFluxsPruning(t *testing.T) {
-	c := kubetest.Shared()
-	manager := newFluxManager(c.Client)
-	recipe, bare := readSnapshots(t, c.Namespace(t))
+func (e *testEnv) awaitSaved(name string) v1alpha1.PosSnapshotStatus {
+	e.Helper()
 
-	options := ssa.DefaultDeleteOptions()
-	options.Exclusions = map[string]string{fluxGroup + "/prune": "disabled"}
-
-	for snapshot, want := range map[*unstructured.Unstructured]ssa.Action{recipe: ssa.SkippedAction, bare: ssa.DeletedAction} {
-		_, err := reconcile(t, manager, snapshot)
-		check(t, err)
-
-		change, err := manager.Delete(t.Context(), snapshot, options)
-		check(t, err)
-		if change.Action != want {
-			t.Errorf("%s is %s, want %s", change.Subject, change.Action, want)
+	var s v1alpha1.PosSnapshot
+	await.NoError(e, "the snapshot is saved", func() error {
+		if err := e.client.Get(e.Context(), client.ObjectKey{Namespace: e.namespace, Name: name}, &s); err != nil || s.Status.Hash == "" {
+			return fmt.Errorf("it has the status %+v: %w", s.Status, err)
 		}
-	}
+		return nil
+	})
+	return s.Status
+}
+
+func (e *testEnv) awaitDeleted(name string, o client.Object) {
+	e.Helper()
+
+	await.NoError(e, name+" is deleted", func() error {
+		if err := e.client.Get(e.Context(), client.ObjectKey{Namespace: e.namespace, Name: name}, o); !apierrors.IsNotFound(err) {
+			return fmt.Errorf("it may still exist: %w", err)
+		}
+		return nil
+	})
 }

@@ -33,6 +33,8 @@ type Owners struct {
 	IsFromCommand  bool
 	IsFromManifest bool      // any other manager owns it
 	WrittenAt      time.Time // with IsFromCommand: the last write of any command, so not before the request
+
+	DeployedAt time.Time // the last write of any other manager that owns a part of the field
 }
 
 // managedSpec is an entry of the managed fields, decoded as far as needed.
@@ -68,6 +70,9 @@ func ReadOwners(entries []metav1.ManagedFieldsEntry) (o Owners) {
 
 		if !isCommand(entry) {
 			o.IsFromManifest = o.IsFromManifest || ownsID
+			if fields != nil && entry.Time != nil && entry.Time.After(o.DeployedAt) {
+				o.DeployedAt = entry.Time.Time
+			}
 			continue
 		}
 

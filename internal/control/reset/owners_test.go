@@ -135,7 +135,7 @@ func TestManifestAddsASnapshotToTheRequestOfACommand(t *testing.T) {
 	r.Now = requestedAt.Add(time.Hour)
 
 	r.wantStep(t, reset.Prepare)
-	if r.CheckAfterSnapshot(nil) == nil {
+	if r.CheckAfterSnapshot(nil, nil, 0) == nil {
 		t.Error("the reset does not wait for the snapshot")
 	}
 }
@@ -206,27 +206,68 @@ func TestRequestOfANewNetworkSparesALaterRestore(t *testing.T) {
 }
 
 func TestAfterSnapshot(t *testing.T) {
+	type input struct {
+		*request
+		snapshot v1alpha1.PosSnapshot
+		content  *metav1.PartialObjectMetadata
+		height   int64
+	}
+	type change = func(*input)
+	const waits, stalls = conditions.ReasonWaitingForSnapshot, conditions.ReasonResetBlocked
+
+	savedBefore := func(lead time.Duration) change {
+		return func(in *input) { in.content.CreationTimestamp.Time = requestedAt.Add(-lead) }
+	}
+	stale := savedBefore(time.Minute + time.Second)
+	ofAnotherChain := func(in *input) { in.snapshot.Status.NetworkID = "earlier" }
+	later := func(in *input) { in.Now = requestedAt.Add(time.Hour) }
+	deleted := &metav1.Time{Time: requestedAt}
+	ownedBy := func(entries ...metav1.ManagedFieldsEntry) change {
+		return func(in *input) { in.Owners = reset.ReadOwners(entries) }
+	}
+	helm := managed("helm Apply", ownsRequest)
+	writtenLater := func(fields string) metav1.ManagedFieldsEntry {
+		entry := managed("kubectl-patch Update", fields)
+		entry.Time.Time = requestedAt.Add(time.Hour)
+		return entry
+	}
+
 	for name, tt := range map[string]struct {
-		owner  string
-		change func(*v1alpha1.PosSnapshot)
-		waits  bool
+		changes []change
+		reason  string
 	}{
-		"saved":                    {"helm Apply", func(*v1alpha1.PosSnapshot) {}, false},
-		"missing":                  {"helm Apply", func(s *v1alpha1.PosSnapshot) { s.Name = "other" }, true},
-		"open":                     {"helm Apply", func(s *v1alpha1.PosSnapshot) { s.Status.Hash = "" }, true},
-		"of another chain":         {"helm Apply", func(s *v1alpha1.PosSnapshot) { s.Status.NetworkID = "earlier" }, true},
-		"being deleted":            {"helm Apply", func(s *v1alpha1.PosSnapshot) { s.DeletionTimestamp = &metav1.Time{Time: requestedAt} }, true},
-		"left over, for a command": {"posnet Update", func(s *v1alpha1.PosSnapshot) { s.Status.NetworkID = "earlier" }, false},
+		"saved":                    {nil, ""},
+		"missing":                  {[]change{func(in *input) { in.snapshot.Name = "other" }}, waits},
+		"open":                     {[]change{func(in *input) { in.snapshot.Status.Hash = "" }}, waits},
+		"of another chain":         {[]change{ofAnotherChain}, waits},
+		"being deleted":            {[]change{func(in *input) { in.snapshot.DeletionTimestamp = deleted }}, waits},
+		"left over, for a command": {[]change{ofAnotherChain, ownedBy(managed("posnet Update", ownsRequest))}, ""},
+
+		"without its ConfigMap":          {[]change{func(in *input) { in.content = nil }}, stalls},
+		"its ConfigMap is being deleted": {[]change{func(in *input) { in.content.DeletionTimestamp = deleted }}, stalls},
+		"its ConfigMap is invalid": {[]change{func(in *input) {
+			in.snapshot.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionStalled, Status: metav1.ConditionTrue}}
+		}}, stalls},
+
+		"of the same deployment":          {[]change{savedBefore(time.Minute)}, ""},
+		"of an earlier one":               {[]change{stale}, stalls},
+		"the chain has not grown":         {[]change{stale, func(in *input) { in.height = 6 }}, ""},
+		"the request has waited":          {[]change{later}, ""},
+		"the request has no manager":      {[]change{later, ownedBy()}, stalls},
+		"another field was edited later":  {[]change{ownedBy(helm, writtenLater(`{"f:spec":{"f:image":{}}}`))}, ""},
+		"afterSnapshot was written later": {[]change{ownedBy(writtenLater(`{"f:spec":{"f:reset":{"f:afterSnapshot":{}}}}`), helm)}, stalls},
 	} {
-		r := newRequest(tt.owner)
-		r.Network.Spec.Reset.AfterSnapshot = "monday"
+		in := input{request: newRequest("helm Apply"), content: &metav1.PartialObjectMetadata{}, height: 7}
+		in.Network.Spec.Reset.AfterSnapshot = "monday"
+		in.snapshot.Name = "monday"
+		in.snapshot.Status = v1alpha1.PosSnapshotStatus{Hash: "x", NetworkID: "old", Height: 6}
+		in.content.CreationTimestamp.Time = requestedAt
+		for _, apply := range tt.changes {
+			apply(&in)
+		}
 
-		s := v1alpha1.PosSnapshot{Status: v1alpha1.PosSnapshotStatus{Hash: "x", NetworkID: "old"}}
-		s.Name = "monday"
-		tt.change(&s)
-
-		issue, _ := errors.AsType[conditions.Issue](r.CheckAfterSnapshot([]v1alpha1.PosSnapshot{s}))
-		if (issue.Reason == conditions.ReasonWaitingForSnapshot) != tt.waits {
+		issue, _ := errors.AsType[conditions.Issue](in.CheckAfterSnapshot([]v1alpha1.PosSnapshot{in.snapshot}, in.content, in.height))
+		if issue.Reason != tt.reason {
 			t.Errorf("%s: got %+v", name, issue)
 		}
 	}

@@ -3,8 +3,8 @@
 //
 // A reset has four steps, and an operator can end after any write:
 //
-//  1. Prepare the next chain: check that it can start, and store its genesis and all its keys in one Secret. If that
-//     fails, nothing is deleted.
+//  1. Prepare the next chain: check that it can start, and store its genesis and all its keys in one Secret. The accounts
+//     of afterSnapshot lose their owner, so that no rollback deletes them. If any of that fails, nothing is deleted.
 //  2. Commit: write a status with the id of the next chain and the state Running. That write fails if the network has been
 //     edited meanwhile. After it, the reset needs neither the request nor the snapshot.
 //  3. Delete all pods, volumes, keys and files of the old chain.
