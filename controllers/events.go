@@ -41,7 +41,6 @@ const (
 	eventReset             = "Reset"
 	eventResetIgnored      = "ResetIgnored"
 	eventResetWithdrawn    = "ResetWithdrawn"
-	eventImageNotTried     = "ImageNotTried"
 	eventHostsUnknown      = "HostsUnknown"
 )
 

@@ -7,16 +7,19 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/testkits/memcluster"
 )
 
 const (
 	mustSpecify = "failed quota: team: must specify limits.memory for: node"
 	noMorePods  = "exceeded quota: team, requested: pods=1, used: pods=4, limited: pods=4"
+	noAccount   = `error looking up service account games/alpha-node: serviceaccount "alpha-node" not found`
 	ownPolicy   = "ValidatingAdmissionPolicy 'team' with binding 'team' denied request: pods must specify anti-affinity"
 
 	// repairTime is how soon a reset notices that a rejected pod is admitted.
@@ -29,6 +32,19 @@ func forbid(resourceName, message string) error {
 
 func (c *memoryCluster) rejectPods(message string) {
 	c.jobs.admit = func(*corev1.Pod) error { return forbid("pods", message) }
+}
+
+// setQuota adds or replaces the quota that noMorePods names.
+func (c *memoryCluster) setQuota(name corev1.ResourceName, amount string) {
+	quota := &corev1.ResourceQuota{}
+	quota.Namespace, quota.Name = alpha.Namespace, "team"
+	quota.Status.Hard = corev1.ResourceList{name: resource.MustParse(amount)}
+	c.server.Put(quota)
+}
+
+func (c *memoryCluster) fillQuotaOfPods() {
+	c.setQuota("pods", "4")
+	c.rejectPods(noMorePods)
 }
 
 // rejectNew lets the API server reject the creation of objects of a kind.
@@ -77,8 +93,7 @@ func useNewImage(s *v1alpha1.PosNetworkSpec) { s.Image = "posnet.example/node:v2
 func TestRejectedPodBlocksAResetUntilItsRepair(t *testing.T) {
 	for name, repair := range map[string]func(*memoryCluster){
 		"the pod is admitted": func(c *memoryCluster) { c.jobs.admit = nil },
-		"a full quota":        func(c *memoryCluster) { c.rejectPods(noMorePods) },
-		"a policy":            func(c *memoryCluster) { c.rejectPods(ownPolicy) },
+		"a full quota":        (*memoryCluster).fillQuotaOfPods,
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newClusterWithReset(t)
@@ -90,10 +105,14 @@ func TestRejectedPodBlocksAResetUntilItsRepair(t *testing.T) {
 			c.jobs.isDown = true
 			c.wantStalledFor("ObjectRejected")
 			c.restartOperator()
-			c.wantStalledFor("ObjectRejected")
+			c.poll(1)
+			c.wantChainKept()
+			c.advance(time.Minute / 2)
+			c.wantStalledFor("ResetBlocked")
 
 			c.jobs.isDown = false
 			c.rejectJobs(noMorePods)
+			c.advance(time.Minute)
 			c.wantStalledFor("ObjectRejected")
 
 			c.server.Admit = nil
@@ -118,42 +137,135 @@ func TestResetTriesANewImageAfterARejection(t *testing.T) {
 	c.wantNotStalled()
 }
 
-func TestResetProceedsWithoutAnAdmittedPod(t *testing.T) {
+// suspend is the first step of the way out that each refusal names.
+func (c *memoryCluster) suspend() {
+	c.edit(func(s *v1alpha1.PosNetworkSpec) { s.Hibernate = true })
+	c.reconcileOften()
+	for _, name := range []string{"a", "b", "c", "d"} {
+		c.remove(resources.PodName(alpha.Name, name), &corev1.Pod{})
+	}
+
+	c.poll(1)
+	c.reconcile()
+	c.wantCondition(v1alpha1.ConditionReady, "True Hibernated")
+}
+
+func TestRefusalOrSilenceStallsAResetUntilTheWayOut(t *testing.T) {
+	const unknown = "a text that no release of Kubernetes has yet"
+	rejectingPods := func(message string) func(*memoryCluster) { return func(c *memoryCluster) { c.rejectPods(message) } }
+	rejectingJobs := func(message string) func(*memoryCluster) { return func(c *memoryCluster) { c.rejectJobs(message) } }
+	waiting := func(c *memoryCluster) {
+		c.wantChainKept()
+		c.wantNotStalled()
+		c.advance(time.Minute / 2)
+		if len(memcluster.All[*networkingv1.NetworkPolicy](c.server)) > 1 { // a new image has more time
+			c.advance(5 * time.Minute)
+		}
+	}
+
 	for name, tt := range map[string]struct {
-		prepare  func(*memoryCluster)
-		warnings []string
+		prepare       func(*memoryCluster)
+		hasNewImage   bool
+		reason, cause string
 	}{
-		"a full quota":          {func(c *memoryCluster) { c.rejectPods(noMorePods) }, nil},
-		"a quota against Jobs":  {func(c *memoryCluster) { c.rejectJobs(noMorePods) }, nil},
-		"a policy":              {func(c *memoryCluster) { c.rejectPods(ownPolicy) }, []string{"PodNotTried"}},
-		"a policy against Jobs": {func(c *memoryCluster) { c.rejectJobs(ownPolicy) }, []string{"PodNotTried"}},
-		"a full quota and a new image": {
-			func(c *memoryCluster) {
+		"a refused pod":   {prepare: rejectingPods(unknown), reason: "ObjectRejected", cause: unknown},
+		"a refused Job":   {prepare: rejectingJobs(unknown), reason: "ObjectRejected", cause: unknown},
+		"a quota on Jobs": {prepare: rejectingJobs(noMorePods), reason: "ObjectRejected", cause: noMorePods},
+		"a refused claim": {
+			prepare: func(c *memoryCluster) {
+				c.rejectNew("PersistentVolumeClaim", func(memcluster.Event) error { return forbid("persistentvolumeclaims", unknown) })
+			},
+			reason: "ObjectRejected", cause: unknown,
+		},
+		"a full quota hides the memory of a pod": {
+			prepare: func(c *memoryCluster) {
+				c.setQuota("limits.memory", "1Ti")
 				c.rejectPods(noMorePods)
-				c.edit(useNewImage)
-			}, []string{"ImageNotTried"},
+			},
+			reason: "QuotaExceeded", cause: "team",
 		},
 		"no Job controller": {
-			func(c *memoryCluster) {
+			prepare: func(c *memoryCluster) {
 				c.jobs.isDown = true
-				c.wantChainKept()
-				c.wantNotStalled()
-				c.reconcileAfter(10 * time.Second)
-			}, []string{"PodNotTried"},
+				waiting(c)
+			},
+			reason: "ResetBlocked", cause: "alpha-image-",
+		},
+
+		"a full quota and a new image": {
+			prepare: (*memoryCluster).fillQuotaOfPods, hasNewImage: true, reason: "ObjectRejected", cause: noMorePods,
+		},
+		"a refused NetworkPolicy": {
+			prepare: func(c *memoryCluster) { c.rejected = "alpha.image-trial" }, hasNewImage: true, reason: "ObjectRejected",
+		},
+		"an image that does not start": {
+			prepare: func(c *memoryCluster) {
+				c.reconcile()
+				c.runTrial(corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "PodInitializing"}})
+				waiting(c)
+			},
+			hasNewImage: true, reason: "ResetBlocked", cause: "node:v2",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newClusterWithReset(t)
 			old := c.chainObjects()
+			if tt.hasNewImage {
+				c.edit(useNewImage)
+			}
 			tt.prepare(c)
 
+			c.wantStalledFor(tt.reason)
+			c.wantMention(v1alpha1.ConditionStalled, tt.cause, "spec.hibernate")
+
+			c.edit(func(s *v1alpha1.PosNetworkSpec) { s.Reset = nil })
+			c.suspend()
+			id := c.requestReset()
+			if c.reconcile(); c.network().Status.NetworkID == id {
+				t.Fatalf("the suspended network is not reset: %+v", c.network().Status.Conditions)
+			}
+
+			c.server.Admit = nil
+			c.edit(func(s *v1alpha1.PosNetworkSpec) { s.Hibernate = false })
 			c.wantNewChain(old)
-			c.wantWarnings(tt.warnings...)
+		})
+	}
+}
+
+func TestResetProceedsWithoutAnAdmittedPod(t *testing.T) {
+	for name, prepare := range map[string]func(*memoryCluster){
+		"a full quota":             (*memoryCluster).fillQuotaOfPods,
+		"a missing ServiceAccount": func(c *memoryCluster) { c.rejectPods(noAccount) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newClusterWithReset(t)
+			old := c.chainObjects()
+			prepare(c)
+
+			c.wantNewChain(old)
+			c.wantNoWarning()
 			if jobs := memcluster.All[*batchv1.Job](c.server); len(jobs) > 0 {
 				t.Errorf("Job %s remains", jobs[0].Name)
 			}
 		})
 	}
+}
+
+func TestPolicyForNodesBlocksNoUnchangedReset(t *testing.T) {
+	c := newClusterWithReset(t)
+	useMirror := func(p *corev1.Pod) { p.Spec.Containers[0].Image = "mirror.example/node" } // as a mutating webhook does
+	for _, name := range []string{"a", "b", "c", "d"} {
+		c.observeSet(name)
+		update(c, resources.PodName(alpha.Name, name), &corev1.Pod{}, useMirror)
+	}
+
+	c.jobs.admit = func(p *corev1.Pod) error {
+		if len(p.Spec.Volumes) == 0 || p.Spec.Affinity == nil || p.Spec.Affinity.PodAntiAffinity == nil {
+			return forbid("pods", ownPolicy)
+		}
+		return nil
+	}
+	c.wantNewChain(c.chainObjects())
 }
 
 // No watch reports a rejection, and a full quota must not delay a reset for long.
@@ -267,14 +379,8 @@ func TestResetSumsTheAdmittedPod(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			c := newClusterWithReset(t)
 			old := c.chainObjects()
-			setQuota := func(amount string) {
-				quota := &corev1.ResourceQuota{}
-				quota.Namespace, quota.Name = alpha.Namespace, "team"
-				quota.Status.Hard = corev1.ResourceList{"limits.memory": resource.MustParse(amount)}
-				c.server.Put(quota)
-			}
 
-			setQuota("1Gi")
+			c.setQuota("limits.memory", "1Gi")
 			c.jobs.admit = admit
 			c.wantStalledFor("QuotaExceeded")
 
@@ -285,7 +391,7 @@ func TestResetSumsTheAdmittedPod(t *testing.T) {
 			c.rejectPods(noMorePods) // the pod of the last attempt is gone, and no other shows its size
 			c.wantStalledFor("QuotaExceeded")
 
-			setQuota("2Gi")
+			c.setQuota("limits.memory", "2Gi")
 			c.advance(obstacleAge)
 			c.wantNewChain(old)
 		})
@@ -299,7 +405,7 @@ func (c *memoryCluster) limitClaims(maximum string) {
 			return forbid("persistentvolumeclaims", "maximum storage usage per PersistentVolumeClaim is "+maximum)
 		}
 		if len(memcluster.All[*corev1.PersistentVolumeClaim](c.server)) == 4 {
-			return forbid("persistentvolumeclaims", "exceeded quota: team, requested: persistentvolumeclaims=1")
+			return forbid("persistentvolumeclaims", "exceeded quota: team, requested: persistentvolumeclaims=1, used: persistentvolumeclaims=4")
 		}
 		return nil
 	})

@@ -297,27 +297,3 @@ func TestTrialIsRepeatedWithoutItsJob(t *testing.T) {
 	c.runTrial(corev1.ContainerState{Running: &corev1.ContainerStateRunning{}})
 	c.wantNewChain(old)
 }
-
-func TestUntriedImageWarnsAndBlocksNoReset(t *testing.T) {
-	for name, skipTrial := range map[string]func(*testing.T) *memoryCluster{
-		"a policy against Jobs": func(t *testing.T) *memoryCluster {
-			c := newRunningCluster(t, v1alpha1.DeleteVolumes)
-			c.rejected = "alpha.image-trial"
-			c.requestReset()
-			c.edit(func(s *v1alpha1.PosNetworkSpec) { s.Image = "posnet.example/node:v2" })
-			return c
-		},
-		"no result in time": func(t *testing.T) *memoryCluster {
-			c := requestNewImage(t)
-			c.advance(time.Hour)
-			c.poll(1)
-			return c
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			c := skipTrial(t)
-			c.wantNewChain(c.chainObjects())
-			c.wantWarnings("ImageNotTried")
-		})
-	}
-}

@@ -10,7 +10,6 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/stored"
-	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/testkits/memcluster"
 )
 
@@ -44,15 +43,7 @@ func (c *memoryCluster) requestResetAfter(snapshot string) {
 
 func newSuspendedCluster(t *testing.T) *memoryCluster {
 	c := newRunningCluster(t, v1alpha1.RetainVolumes)
-	c.edit(func(s *v1alpha1.PosNetworkSpec) { s.Hibernate = true })
-	c.reconcileOften()
-	for _, name := range []string{"a", "b", "c", "d"} {
-		c.remove(resources.PodName(alpha.Name, name), &corev1.Pod{})
-	}
-
-	c.poll(1)
-	c.reconcile()
-	c.wantCondition(v1alpha1.ConditionReady, "True Hibernated")
+	c.suspend()
 
 	return c
 }

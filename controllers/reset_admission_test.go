@@ -61,6 +61,26 @@ func (r *testEnv) addLimitRange(limit string) {
 	r.addRule("{apiVersion: v1, kind: LimitRange, metadata: {name: team, namespace: $ns}, spec: {limits: [" + limit + "]}}")
 }
 
+// addPolicy denies the creation of each object of a resource for which an expression is false.
+func (r *testEnv) addPolicy(resource, expression, message string) {
+	r.addRule(fmt.Sprintf(`
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata: {name: $ns}
+spec:
+  matchConstraints:
+    namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: $ns}}
+    resourceRules: [{apiGroups: ["*"], apiVersions: [v1], operations: [CREATE], resources: [%s]}]
+  validations: [{expression: %q, message: %q}]`, resource, expression, message))
+	r.addRule(`
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata: {name: $ns}
+spec: {policyName: $ns, validationActions: [Deny]}`)
+
+	r.awaitAdmission(message)
+}
+
 // tryPod creates a bare pod as a dry run.
 func (r *testEnv) tryPod() error {
 	pod := &corev1.Pod{ObjectMeta: r.objectMeta("probe"), Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "a", Image: "a"}}}}
@@ -153,6 +173,31 @@ func TestResetAsksTheAPIServer(t *testing.T) {
 			prepare: limiting("{type: PersistentVolumeClaim, max: {storage: 20Gi}}"),
 			edit:    "  storage: {size: 50Gi}\n", stalled: "ObjectRejected: usage per PersistentVolumeClaim is 20Gi",
 		},
+		"a policy for pods": {
+			prepare: func(r *testEnv) { r.addPolicy("pods", "false", "not usable by user or serviceaccount") },
+			stalled: "ObjectRejected: not usable by user or serviceaccount",
+		},
+		"a policy for claims": {
+			prepare: func(r *testEnv) {
+				r.addPolicy("pods, persistentvolumeclaims", "has(object.spec.volumes)", "needs a label")
+			},
+			stalled: "ObjectRejected: persistentvolumeclaims",
+		},
+		"a quota on Jobs": {
+			prepare: func(r *testEnv) { r.addQuota("{count/jobs.batch: 0}", "{count/jobs.batch: 0}") },
+			stalled: "ObjectRejected: count/jobs.batch",
+		},
+		"a field behind a feature gate": {
+			edit: "  template: {tolerations: [{key: sla, operator: Gt, value: '900'}]}\n", stalled: "ObjectRejected: tolerations[0].operator",
+		},
+		"a full quota hides the defaults": {
+			prepare: func(r *testEnv) {
+				r.addLimitRange("{type: Container, default: {memory: 512Mi}}")
+				r.addQuota("{pods: 2, limits.memory: 768Mi}", "{pods: 2, limits.memory: 0}")
+				r.awaitAdmission("exceeded quota")
+			},
+			stalled: "QuotaExceeded: no room for the trial",
+		},
 		"a priority class": {edit: "  template: {priorityClassName: mistyped}\n", stalled: "ObjectRejected: no PriorityClass"},
 		"a runtime class":  {edit: "  template: {runtimeClassName: mistyped}\n", stalled: "ObjectRejected: RuntimeClass"},
 		"Pod Security": {
@@ -230,34 +275,38 @@ func TestBlockedResetOutlastsTheOperator(t *testing.T) {
 	old.awaitReplaced()
 }
 
-// The policy's text resembles that of a quota.
-func TestResetOutlastsAPolicyAgainstItsTrial(t *testing.T) {
+func TestResetProceedsIfTheOldChainFillsAQuota(t *testing.T) {
 	r, old := newEnvWithChain(t)
-	policy := r.addRule(`
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicy
-metadata: {name: $ns}
-spec:
-  matchConstraints:
-    namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: $ns}}
-    resourceRules: [{apiGroups: [""], apiVersions: [v1], operations: [CREATE], resources: [pods]}]
-  validations: [{expression: has(object.spec.volumes), message: pods must specify volumes}]`)
-	binding := r.addRule(`
-apiVersion: admissionregistration.k8s.io/v1
-kind: ValidatingAdmissionPolicyBinding
-metadata: {name: $ns}
-spec: {policyName: $ns, validationActions: [Deny]}`)
-	r.awaitAdmission("must specify volumes")
+	quota := r.addQuota("{pods: 2}", "{pods: 2}")
+	r.awaitAdmission("exceeded quota")
 
-	r.deploy("alpha", admittedSpec+"  image: next\n"+old.request())
+	r.deploy("alpha", admittedSpec+old.request())
+	r.await("alpha", "the reset begins", func(n *v1alpha1.PosNetwork) bool { return n.Status.NetworkID != old.id })
+	r.delete(quota) // no quota controller runs
+	old.awaitReplaced()
+}
+
+// The pod that runs a new image has no volumes, so this policy rejects only the trial.
+func TestWayOutOfABlockedTrial(t *testing.T) {
+	r, old := newEnvWithChain(t)
+	r.addPolicy("pods", "has(object.spec.volumes)", "pods must specify volumes")
+
+	t.Log("it blocks no unchanged reset")
+	r.deploy("alpha", admittedSpec+old.request())
+	old = old.awaitReplaced()
+
+	const upgraded = admittedSpec + "  image: next\n"
+	r.deploy("alpha", upgraded+old.request())
 	r.awaitCondition("alpha", v1alpha1.ConditionStalled, "True ObjectRejected: must specify volumes")
 	old.assertKept()
 
-	r.deploy("alpha", admittedSpec+old.request())
+	t.Log("revert, suspend with the new image, reset, and resume")
+	r.deploy("alpha", admittedSpec)
+	r.deploy("alpha", upgraded+"  hibernate: true\n")
+	r.await("alpha", "it is suspended", func(n *v1alpha1.PosNetwork) bool { return n.Status.Phase == v1alpha1.PhaseHibernated })
+	r.deploy("alpha", upgraded+"  hibernate: true\n"+old.request())
+	r.awaitResetState("alpha", v1alpha1.ResetComplete)
+	r.deploy("alpha", upgraded+old.request())
 	old.awaitReplaced()
-	r.awaitEvent("alpha", "Warning PodNotTried: ")
 	r.awaitNoJobs()
-
-	r.delete(binding)
-	r.delete(policy)
 }

@@ -1,7 +1,10 @@
 // Package preflight decides whether the next chain of a network could start, before a reset deletes the current one. It is pure.
 //
-// It refuses only what it can see. Where an input is missing or could mean either, the reset proceeds, because a reset is
-// also the repair of last resort. For example, it ignores whether hosts have room, since an autoscaler may add one.
+// It fails closed: if the cluster refuses a pod or a claim, or a trial has no result, the reset waits. Only a full quota and
+// a missing ServiceAccount are excused, because the reset itself ends them. It ignores whether hosts have room for the next
+// chain, since an autoscaler may add one.
+//
+// A reset is also the repair of last resort. So a suspended network needs no trial, and each refusal names that way out.
 package preflight
 
 import (
@@ -19,7 +22,7 @@ type Chain struct {
 	Objects []resources.Object // Secrets, ConfigMaps, claims and StatefulSets
 	Pods    []*corev1.Pod
 
-	admitted map[*corev1.Pod]usage // see WithAdmission
+	admitted map[*corev1.Pod]admission // see WithAdmission
 }
 
 // NextChain returns the objects that a reset creates, and the pods of their StatefulSets. prepared is the temporary Secret,
@@ -44,4 +47,13 @@ func NextChain(objects *resources.Objects, prepared *corev1.Secret) Chain {
 // Obstacle returns an issue that says that nothing is deleted yet, and that resolving it deletes the chain.
 func Obstacle(reason, format string, args ...any) conditions.Issue {
 	return conditions.Issue{Reason: reason, Message: "the requested reset has not deleted this chain yet: " + fmt.Sprintf(format, args...)}
+}
+
+// withWayOut adds how to reset a network whose trial cannot succeed. It takes an earlier edit, because a waiting reset
+// changes no pod and no StatefulSet.
+func withWayOut(obstacle conditions.Issue) conditions.Issue {
+	obstacle.Message += ". Correct that, or revert the edit. To reset without this check, revert the edit too. " +
+		"Then set spec.hibernate and any new image, wait for the phase Hibernated, reset the network, and resume it"
+
+	return obstacle
 }

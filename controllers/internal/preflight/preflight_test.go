@@ -156,6 +156,8 @@ func TestTrialJobs(t *testing.T) {
 
 		if jobs := preflight.TrialJobs(n, old, next); len(jobs) != 1 || preflight.IsGated(jobs[0]) != isKnown {
 			t.Errorf("%s: got the Jobs %+v", container, jobs)
+		} else if hasKeys := len(jobs[0].Spec.Template.Spec.Volumes) > 0; hasKeys != isKnown {
+			t.Errorf("%s: only a pod that never runs has the volumes, but got %+v", container, jobs[0])
 		}
 	}
 
@@ -171,9 +173,33 @@ func TestTrialJobs(t *testing.T) {
 	}
 }
 
+func TestRewrittenImageIsKnownByItsTemplate(t *testing.T) {
+	for name, tt := range map[string]struct {
+		container, status string
+		isKnown           bool
+	}{
+		"the pod has the template":   {running, "observedGeneration: 2, updateRevision: first", true},
+		"it has not started":         {pulling, "observedGeneration: 2, updateRevision: first", false},
+		"it has an earlier template": {running, "observedGeneration: 2, updateRevision: second", false},
+		"the status is outdated":     {running, "observedGeneration: 1, updateRevision: first", false},
+	} {
+		old := newChain(t, "2Gi", "")
+		set, pod := old.Objects[len(old.Objects)-1].(*appsv1.StatefulSet), old.Pods[0]
+		set.Generation = 2
+		set.Status = *parse[appsv1.StatefulSetStatus](t, tt.status)
+		pod.Labels = map[string]string{appsv1.ControllerRevisionHashLabelKey: "first"}
+		pod.Spec.Containers[0].Image = "mirror.example/v1"
+		pod.Status = *parse[corev1.PodStatus](t, statusWith(tt.container))
+
+		if job := preflight.TrialJobs(&v1alpha1.PosNetwork{}, old, newChain(t, "2Gi", ""))[0]; preflight.IsGated(job) != tt.isKnown {
+			t.Errorf("%s: got %+v", name, job)
+		}
+	}
+}
+
 func observeWithoutPod(trial *preflight.Trial, rejection string, now time.Time) {
 	if rejection == "" {
-		trial.ObserveSilence(now)
+		trial.ObserveSilence("job", now)
 	} else {
 		trial.ObserveRejection("job", rejection, now)
 	}
@@ -190,29 +216,29 @@ func TestTrial(t *testing.T) {
 	}{
 		{[]string{"!"}, time.Minute, "waits"},
 		{[]string{statusWith(pulling)}, time.Minute, "waits"},
-		{[]string{statusWith(pulling)}, time.Hour, "proceeds"},
-		{[]string{unschedulable}, time.Second, "waits"},
-		{[]string{unschedulable}, time.Minute, "proceeds"},
+		{[]string{statusWith(pulling)}, time.Hour, conditions.ReasonResetBlocked},
+		{[]string{statusWith(pulling), statusWith(running)}, time.Hour, "proceeds"},
+		{[]string{unschedulable}, time.Minute, "waits"},
+		{[]string{unschedulable}, time.Hour, conditions.ReasonResetBlocked},
+		{[]string{"!"}, time.Hour, conditions.ReasonResetBlocked},
 		{[]string{statusWith(running), "!"}, 0, "proceeds"},
 		{[]string{statusWith("state: {terminated: {reason: Error, exitCode: 2}}")}, 0, "proceeds"},
 		{[]string{statusWith("state: {terminated: {reason: ContainerStatusUnknown, exitCode: 137}}")}, 0, "waits"},
 		{[]string{statusWith(pullFailed)}, time.Hour, conditions.ReasonImageUnavailable},
-		{[]string{statusWith(pullFailed), "!", "!exceeded quota"}, time.Hour, conditions.ReasonImageUnavailable},
+		{[]string{statusWith(pullFailed), "!" + missingAccount}, time.Hour, conditions.ReasonImageUnavailable},
 		{[]string{statusWith(pullFailed), statusWith(running)}, 0, "proceeds"},
 		{[]string{statusWith(lacksBinary)}, 0, conditions.ReasonCannotStart},
 		{[]string{statusWith("state: {terminated: {exitCode: 255, message: 'exec node: exec format error'}}")}, 0, conditions.ReasonCannotStart},
-		{[]string{"!pods is forbidden: exceeded quota: small"}, 0, "proceeds"},
+		{[]string{statusWith(running), "!" + policy, "!" + noMorePods}, 0, "proceeds"},
 		{[]string{"!pods is forbidden: failed quota: small: must specify limits.cpu"}, 0, conditions.ReasonObjectRejected},
 		{[]string{statusWith("state: {waiting: {reason: CreateContainerError}}")}, time.Hour, conditions.ReasonCannotStart},
-		{[]string{"!serviceaccount not found"}, 0, "proceeds"},
 		{[]string{"!a webhook denied the request"}, time.Hour, conditions.ReasonObjectRejected},
 		{[]string{"!a webhook denied the request", "!"}, time.Hour, conditions.ReasonObjectRejected},
-		{[]string{"!a webhook denied the request", "!serviceaccount not found"}, 0, conditions.ReasonObjectRejected},
-		{[]string{"!a webhook denied the request", "!exceeded quota"}, 0, "proceeds"},
+		{[]string{"!a webhook denied the request", "!" + missingAccount}, 0, conditions.ReasonObjectRejected},
 		{[]string{withSidecar(running, pullFailed)}, time.Hour, conditions.ReasonImageUnavailable},
 		{[]string{withSidecar(running, pulling)}, time.Minute, "waits"},
 		{[]string{withSidecar(pullFailed, pulling)}, time.Minute, "waits"},
-		{[]string{withSidecar(pullFailed, pulling)}, time.Hour, "proceeds"},
+		{[]string{withSidecar(pullFailed, pulling)}, time.Hour, conditions.ReasonResetBlocked},
 		{[]string{withSidecar(lacksBinary, running)}, 0, "proceeds"},
 		{[]string{withSidecar("state: {waiting: {reason: CrashLoopBackOff}}", pullFailed)}, 0, conditions.ReasonImageUnavailable},
 		{[]string{"initContainerStatuses: [{name: proxy, " + pullFailed + "}], " + statusWith(pulling)}, time.Minute, "waits"},

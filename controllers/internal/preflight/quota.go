@@ -98,7 +98,7 @@ func (c Chain) usage() usage {
 		}
 	}
 	for _, pod := range c.Pods {
-		u.addPod(pod, c.admitted[pod])
+		u.addPod(pod, c.admitted[pod].usage)
 	}
 
 	return u
@@ -107,12 +107,12 @@ func (c Chain) usage() usage {
 // CheckQuotas returns a conditions.Issue if the next chain exceeds a quota although the old one is gone. For example, a
 // full quota of 8Gi has room for four claims of 2Gi if the old chain frees as much.
 //
-// It ignores a quota with scopes, which may not apply to these pods.
+// It cannot sum a quota with scopes, which may apply to only some pods.
 func CheckQuotas(quotas []corev1.ResourceQuota, old, next Chain) error {
 	freed, needed := old.usage(), next.usage()
 
 	for _, q := range quotas {
-		if len(q.Spec.Scopes) > 0 || q.Spec.ScopeSelector != nil {
+		if hasScopes(q) {
 			continue
 		}
 
@@ -128,7 +128,47 @@ func CheckQuotas(quotas []corev1.ResourceQuota, old, next Chain) error {
 		}
 	}
 
+	for _, pod := range next.Pods {
+		a := next.admitted[pod]
+		if quota, isUnchecked := a.findUnchecked(quotas); isUnchecked {
+			const format = "ResourceQuota %s has no room for the trial of one more pod, so it is unknown whether the next chain fits into %s"
+			return withWayOut(Obstacle(conditions.ReasonQuotaExceeded, format, a.fullQuota, quota))
+		}
+	}
 	return nil
+}
+
+func hasScopes(q corev1.ResourceQuota) bool {
+	return len(q.Spec.Scopes) > 0 || q.Spec.ScopeSelector != nil
+}
+
+// computeResources are those to which admission adds, with the defaults of a LimitRange or with a sidecar.
+var computeResources = []corev1.ResourceName{"cpu", "memory", "requests.cpu", "requests.memory", "limits.cpu", "limits.memory"}
+
+// findUnchecked returns a quota that the sum cannot check, because a full one has refused each pod of the trial.
+//
+// For example, a full quota on pods hides that a LimitRange gives each pod 512Mi, which a quota on memory may not allow.
+// The full quota itself must be one that the sum covers: with a scope, it may allow the next chain no pod at all.
+func (a admission) findUnchecked(quotas []corev1.ResourceQuota) (quota string, exists bool) {
+	if a.isMeasured || a.fullQuota == "" {
+		return "", false
+	}
+
+	isSummed := func(q corev1.ResourceQuota) bool { return q.Name == a.fullQuota && !hasScopes(q) }
+	if !slices.ContainsFunc(quotas, isSummed) {
+		return a.fullQuota, true
+	}
+
+	for _, q := range quotas {
+		for _, name := range computeResources {
+			_, isLimited := q.Status.Hard[name]
+			_, isKnown := a.usage[name]
+			if isLimited && (!isKnown || hasScopes(q)) {
+				return q.Name, true
+			}
+		}
+	}
+	return "", false
 }
 
 // quotaRemedy explains why even an unchanged network needs one more Secret. That Secret lets a reset survive a crash of the

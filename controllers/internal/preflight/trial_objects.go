@@ -13,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/sets"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/manifests/containers"
 	"github.com/posnet/posnet/internal/manifests/inherit"
@@ -64,7 +65,8 @@ func TrialJobs(n *v1alpha1.PosNetwork, old, next Chain) []*batchv1.Job {
 
 	var running, gated []*batchv1.Job
 	names := sets.New[string]()
-	for _, template := range next.templates() {
+	for _, set := range next.statefulSets() {
+		template := &set.Spec.Template
 		job := trialJob(n, template, known)
 		if names.Has(job.Name) {
 			continue
@@ -84,19 +86,28 @@ func TrialJobs(n *v1alpha1.PosNetwork, old, next Chain) []*batchv1.Job {
 	return append(running, gated...)
 }
 
-// knownImages returns the images that a node of the network has started.
+// knownImages returns the images that a node of the network has started. Admission can rewrite the image of a pod, for
+// example to that of a mirror, so the template of such a pod counts too.
 //
 // A suspended network has no pods. It is trusted with the images of its StatefulSets, so that its reset starts none.
 func knownImages(n *v1alpha1.PosNetwork, old Chain) sets.Set[string] {
 	known := sets.New[string]()
+	started := map[string]*corev1.Pod{} // by validator
 	for _, pod := range old.Pods {
 		if hasStarted(containers.Status(pod, containers.Node)) {
 			known.Insert(containers.NodeImage(&pod.Spec))
+			started[pod.Labels[resources.LabelValidator]] = pod
 		}
 	}
-	if n.Spec.Hibernate && len(old.Pods) == 0 {
-		for _, template := range old.templates() {
-			known.Insert(containers.NodeImage(&template.Spec))
+
+	isSuspended := n.Spec.Hibernate && len(old.Pods) == 0
+	for _, set := range old.statefulSets() {
+		pod := started[set.Labels[resources.LabelValidator]]
+		isObserved := set.Status.ObservedGeneration >= set.Generation // otherwise its revision is that of an earlier template
+		hasStartedTemplate := pod != nil && isObserved && lifecycle.HasNewestRevision(pod, set)
+
+		if isSuspended || hasStartedTemplate {
+			known.Insert(containers.NodeImage(&set.Spec.Template.Spec))
 		}
 	}
 
@@ -110,29 +121,32 @@ func IsGated(job *batchv1.Job) bool { return len(job.Spec.Template.Spec.Scheduli
 func WithAdmission(n *v1alpha1.PosNetwork, old, next Chain, trials map[string]*Trial) Chain {
 	known := knownImages(n, old)
 
-	next.admitted = map[*corev1.Pod]usage{}
+	next.admitted = map[*corev1.Pod]admission{}
 	for _, pod := range next.Pods {
 		job := trialJob(n, &corev1.PodTemplateSpec{ObjectMeta: pod.ObjectMeta, Spec: pod.Spec}, known)
 		if trial := trials[job.Name]; trial != nil {
-			next.admitted[pod] = trial.podUsage
+			next.admitted[pod] = trial.admission
 		}
 	}
 
 	return next
 }
 
-func (c Chain) templates() (templates []*corev1.PodTemplateSpec) {
+func (c Chain) statefulSets() (all []*appsv1.StatefulSet) {
 	for _, o := range c.Objects {
 		if set, isSet := o.(*appsv1.StatefulSet); isSet {
-			templates = append(templates, &set.Spec.Template)
+			all = append(all, set)
 		}
 	}
 
-	return templates
+	return all
 }
 
-// trialJob prints the version of a node's program, without its keys and volumes. It keeps all else, even the
-// probes, so that policies judge its pod like that of the node.
+// trialJob prints the version of a node's program. It keeps as much of the node's pod as it can, even the probes, so that
+// policies judge both alike.
+//
+// A pod that runs must do without what is particular to one node. A gated pod keeps that. The name never depends on it, so
+// that nodes with the same settings share a trial.
 func trialJob(n *v1alpha1.PosNetwork, node *corev1.PodTemplateSpec, knownImages sets.Set[string]) *batchv1.Job {
 	job := &batchv1.Job{ObjectMeta: trialMeta(n, "")}
 	job.Spec = batchv1.JobSpec{BackoffLimit: new(int32(0)), TTLSecondsAfterFinished: new(int32(trialTTLSeconds)), Template: *node.DeepCopy()}
@@ -144,16 +158,8 @@ func trialJob(n *v1alpha1.PosNetwork, node *corev1.PodTemplateSpec, knownImages 
 
 	pod, container := &template.Spec, &template.Spec.Containers[0]
 	container.Command = []string{container.Command[0], "--version"}
-	container.VolumeMounts = nil
 	pod.RestartPolicy = corev1.RestartPolicyNever
 	pod.TerminationGracePeriodSeconds = new(int64(1))
-	pod.Volumes = nil
-
-	// The rules that distribute validators could leave no host for one more pod.
-	pod.TopologySpreadConstraints = nil
-	if pod.Affinity != nil {
-		pod.Affinity = &corev1.Affinity{NodeAffinity: pod.Affinity.NodeAffinity}
-	}
 
 	if knownImages.Has(container.Image) {
 		pod.SchedulingGates = []corev1.PodSchedulingGate{{Name: schedulingGate}}
@@ -163,8 +169,28 @@ func trialJob(n *v1alpha1.PosNetwork, node *corev1.PodTemplateSpec, knownImages 
 	inherit.Add(job, n.Spec.InheritedMetadata, job)
 	inherit.Add(template, n.Spec.InheritedMetadata, template)
 
-	text, _ := json.Marshal(template) // this type cannot fail
+	shared := withoutNodeParts(template)
+	text, _ := json.Marshal(shared) // this type cannot fail
 	job.Name = fmt.Sprintf("%s-image-%.10s", n.Name, types.SumHash(text).String())
+	if !IsGated(job) {
+		job.Spec.Template = *shared
+	}
 
 	return job
+}
+
+// withoutNodeParts removes the keys and volumes. It also removes the rules that distribute validators, which could leave no
+// host for one more pod.
+func withoutNodeParts(template *corev1.PodTemplateSpec) *corev1.PodTemplateSpec {
+	template = template.DeepCopy()
+
+	pod := &template.Spec
+	pod.Containers[0].VolumeMounts = nil
+	pod.Volumes = nil
+	pod.TopologySpreadConstraints = nil
+	if pod.Affinity != nil {
+		pod.Affinity = &corev1.Affinity{NodeAffinity: pod.Affinity.NodeAffinity}
+	}
+
+	return template
 }

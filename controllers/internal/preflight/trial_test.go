@@ -5,9 +5,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/internal/preflight"
 )
@@ -67,45 +65,46 @@ func TestWhenSilenceEndsAnAttempt(t *testing.T) {
 		want  int
 	}{
 		"a new image":                {beginTrial(false), 300},
-		"the running image":          {beginTrial(true), 10},
-		"an image that has started":  {started, 10},
-		"a pod that has been denied": {rejected, 10},
+		"the running image":          {beginTrial(true), 30},
+		"an image that has started":  {started, 30},
+		"a pod that has been denied": {rejected, 30},
 	} {
 		tt.trial.Begin(trialStart)
 		got := firstSecond(func(now time.Time) bool {
-			tt.trial.ObserveSilence(now)
+			tt.trial.ObserveSilence("job", now)
 			return tt.trial.HasEnded()
 		})
 
-		if _, hasDoubt := tt.trial.Doubt(); got != tt.want || !hasDoubt {
-			t.Errorf("%s: ended after %d s, want %d; with a warning: %v", name, got, tt.want, hasDoubt)
+		if _, err := tt.trial.Result(); got != tt.want || err == nil {
+			t.Errorf("%s: ended after %d s, want %d; the obstacle is %v", name, got, tt.want, err)
 		}
 	}
 }
 
-func TestNextOperatorRecallsOnlyTheRejectionOfItsJob(t *testing.T) {
-	first := beginTrial(false)
-	first.ObserveRejection("job", "a webhook denied the request", trialStart)
-	_, rejection := first.Result()
-
-	stalled := &v1alpha1.PosNetwork{}
-	stalled.Status.Conditions = []metav1.Condition{
-		{Type: v1alpha1.ConditionStalled, Reason: reasonOf(rejection), Message: rejection.Error()},
-	}
-
-	for name, tt := range map[string]struct {
-		network   *v1alpha1.PosNetwork
-		job, want string
+// The texts are those in the sources of runc, crun and glibc.
+func TestProgramThatCannotBeExecuted(t *testing.T) {
+	for _, tt := range []struct {
+		exitCode int32
+		message  string
+		hasRun   bool
 	}{
-		"its Job":     {stalled, "job", conditions.ReasonObjectRejected},
-		"another Job": {stalled, "other", ""},
-		"no status":   {&v1alpha1.PosNetwork{}, "job", ""},
+		{255, "exec /node: exec format error\n", false},
+		{255, "exec /node: no such file or directory\n", false},
+		{1, "standard_init_linux.go:228: exec user process caused: exec format error", false},
+		{1, "exec container process `/node`: Exec format error", false},
+		{1, `{"msg":"exec container process (missing dynamic library?) ` + "`/node`" + `: No such file or directory","level":"error"}`, false},
+		{127, "/node: error while loading shared libraries: libz.so.1: cannot open shared object file: No such file or directory", false},
+		{1, "/node: /lib/x86_64-linux-gnu/libc.so.6: version `GLIBC_2.34' not found (required by /node)", false},
+		{2, "flag provided but not defined: -version", true},
+		{1, "open /etc/posnet/config.json: no such file or directory", true},
 	} {
-		var next preflight.Trial
-		next.Recall(tt.network, tt.job)
+		pod := parse[corev1.Pod](t, "spec: {containers: [{name: node}]}, status: {containerStatuses: [{name: node}]}")
+		pod.Status.ContainerStatuses[0].State.Terminated = &corev1.ContainerStateTerminated{ExitCode: tt.exitCode, Message: tt.message}
 
-		if _, err := next.Result(); reasonOf(err) != tt.want {
-			t.Errorf("%s: got %v", name, err)
+		trial := beginTrial(false)
+		trial.ObservePod(pod, trialStart)
+		if isOver, err := trial.Result(); isOver != tt.hasRun || (reasonOf(err) == conditions.ReasonCannotStart) == tt.hasRun {
+			t.Errorf("%s: got %t and %v", tt.message, isOver, err)
 		}
 	}
 }
