@@ -671,7 +671,10 @@ spec:
                   afterSnapshot:
                     description: afterSnapshot is the name of a PosSnapshot in the
                       same namespace. The reset waits until that snapshot exists and
-                      has saved the chain, so that one commit can contain both.
+                      has saved the chain, so that one commit can contain both. It
+                      also waits if the snapshot is over a minute older than the request,
+                      and lacks blocks. After the reset, the ConfigMap with the accounts
+                      outlasts the PosSnapshot.
                     maxLength: 50
                     minLength: 1
                     type: string
