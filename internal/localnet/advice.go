@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync/atomic"
 
 	"github.com/posnet/posnet/internal/basics/shell"
@@ -52,8 +53,9 @@ func (c CommandLines) Command(args ...string) string { return c.start(args) + c.
 
 // Flags returns the end of each Command, with a leading space. It is for the packages that a cluster shares.
 func (c CommandLines) Flags() string {
-	// Unless a flag selects the network, posnet mine follows the variable.
-	address := os.Getenv("POSNET_URL")
+	// Unless a flag selects the network, a command follows a variable that names another one, or fails.
+	firstListed, _, _ := strings.Cut(os.Getenv("POSNET_URLS"), ",")
+	address := cmp.Or(os.Getenv("POSNET_URL"), firstListed)
 	isVariableElsewhere := address != "" && !slices.Contains(c.urls, address)
 	isOther := func(name string) bool { return name != c.network }
 

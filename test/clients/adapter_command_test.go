@@ -58,7 +58,11 @@ func commandArgs(r request) []string {
 	case "mint":
 		return []string{"mint", r.Receiver, fmt.Sprint(r.Amount)}
 	case "resolve":
-		return []string{"resolve", "--from=" + r.Key, commandPending(r.Pending)}
+		args := []string{"resolve", commandPending(r.Pending)}
+		if r.Key != "" {
+			args = append(args, "--from="+r.Key)
+		}
+		return args
 	}
 
 	return []string{"balance", "dev0"}

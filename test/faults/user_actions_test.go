@@ -5,6 +5,8 @@ import (
 	"regexp"
 	"slices"
 	"time"
+
+	"github.com/posnet/posnet/internal/cli/usage"
 )
 
 // action is something that the manual offers.
@@ -195,5 +197,13 @@ func audit(u *user) {
 		}
 		return u.shell.peek("posnet proof %s", u.payments.all[len(u.payments.all)-1].ID).err()
 	})
-	u.await("the chain is valid", func(view) error { return u.shell.peek("posnet verify").err() })
+	u.await("the chain is valid", func(view) error { return verifyError(u.shell.peek("posnet verify")) })
+}
+
+// verifyError accepts the result of posnet verify for a pruned chain, of which it can check only a part.
+func verifyError(out output) error {
+	if out.exitCode == usage.ExitUnknown {
+		return nil
+	}
+	return out.err()
 }

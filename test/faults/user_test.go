@@ -110,7 +110,9 @@ func playSeed(t *testing.T, seed uint64) {
 	u.checkChain()
 	u.shell.run("posnet down")
 	leaveSmallVolumes(u)
-	u.shell.run("posnet verify .posnet/%s", networkName)
+	if err := verifyError(u.shell.try("posnet verify .posnet/%s", networkName)); err != nil {
+		u.t.Fatal(err)
+	}
 }
 
 // user has one network in a directory of its own.

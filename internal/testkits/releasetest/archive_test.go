@@ -1,12 +1,14 @@
 package releasetest
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
 	"testing"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/test/await"
@@ -20,7 +22,14 @@ func TestArchivesAreSound(t *testing.T) {
 	forEachFixture(t, []string{archiveKind}, func(f *fixture) {
 		var got, want verify.Report
 		f.decode("reported/verify.json", &want)
-		f.must(json.Unmarshal(f.posnet("verify", networkDir, "-o", "json"), &got))
+		result := f.program().Run(f.Context(), "verify", networkDir, "-o", "json")
+		if result.ExitCode != usage.ExitUnknown {
+			f.Fatalf("want the exit code of a partial result: %v", result)
+		}
+		f.must(json.Unmarshal([]byte(result.Stdout), &got))
+
+		byBlocks := func(a, b verify.Chain) int { return cmp.Or(cmp.Compare(b.Height, a.Height), cmp.Compare(a.From, b.From)) }
+		slices.SortFunc(want.Chains, byBlocks)
 
 		hasSameBlocks := func(a, b verify.Chain) bool { return a.From == b.From && a.HeadHash == b.HeadHash }
 		if !got.Sound || len(got.Chains) != 3 || !slices.EqualFunc(got.Chains, want.Chains, hasSameBlocks) {
