@@ -80,7 +80,7 @@ type Storage struct {
 	// all. After state sync, blocks before the snapshot are missing in any case.
 	KeepBlocks uint64 `json:"keepBlocks,omitempty"`
 	// MaxBytes limits the size of the stored blocks with their indexes, even if fewer than KeepBlocks remain. If it
-	// is 0, only the free space of the volume limits them. There is no limit if KeepBlocks is 0.
+	// is 0, there is no such limit. It requires KeepBlocks.
 	MaxBytes uint64 `json:"maxBytes,omitempty"`
 }
 

@@ -102,7 +102,7 @@ func (e *Engine) auditBatch() bool {
 	return audited > 0
 }
 
-// replaceSnapshot takes a snapshot after the limit in bytes has cost the last one its blocks. The next commit would do
+// replaceSnapshot takes a snapshot after the limit in bytes or a lack of space has cost the last one its blocks. The next commit would do
 // that too, but it may wait for a validator that needs the snapshot.
 func (e *Engine) replaceSnapshot() {
 	if err := e.snapshotServer.TakeSnapshot(e.chain.PersistedStateHeight()); err != nil {

@@ -8,7 +8,7 @@ import (
 )
 
 const (
-	// spaceRetryDelay is about the time that a round of pruning takes.
+	// spaceRetryDelay is about the time that it takes to reclaim the files of pruned blocks.
 	spaceRetryDelay = 50 * time.Millisecond
 	// spaceCheckInterval is how soon an idle node notices that another program has filled or freed its volume.
 	spaceCheckInterval = time.Second

@@ -99,7 +99,7 @@ func TestBackfilledBlocksAreSyncedAndPruned(t *testing.T) {
 	f.must(f.Reclaim())
 
 	// Until a compaction, the estimate can count a kept block in both halves of a table that Reclaim has cut.
-	if u, err := f.Usage(); err != nil || u.Pruned >= 2*backfillBlockBytes || u.Blocks < 10*backfillBlockBytes || u.ShrinksAt <= 11 {
+	if u, err := f.Usage(); err != nil || u.Pruned >= 2*backfillBlockBytes || u.Total < 10*backfillBlockBytes {
 		t.Errorf("the usage is %+v (%v)", u, err)
 	}
 	f.failPower()

@@ -1,9 +1,7 @@
 package store
 
 import (
-	"bytes"
 	"context"
-	"errors"
 	"math"
 	"slices"
 
@@ -120,76 +118,29 @@ func (c *chainStore) Usage() (diskspace.Usage, error) {
 		u.Obsolete = metrics.Table.Local.ObsoleteSize
 
 		earliest := c.EarliestHeight()
-		var tables []pebble.SSTableInfo
-		for _, prefix := range []byte{backfilledBlockPrefix, blockPrefix} { // the oldest blocks first
-			start, end := heightKey(prefix, 0), heightKey(prefix, math.MaxUint64)
-			kept, keptErr := db.EstimateDiskUsage(heightKey(prefix, earliest), end)
-			pruned, prunedErr := db.EstimateDiskUsage(start, heightKey(prefix, earliest-1))
-			levels, tablesErr := db.SSTables(pebble.WithKeyRangeFilter(start, end))
-			if err := errors.Join(keptErr, prunedErr, tablesErr); err != nil {
+		for _, prefix := range []byte{backfilledBlockPrefix, blockPrefix} {
+			pruned, err := db.EstimateDiskUsage(heightKey(prefix, 0), heightKey(prefix, earliest-1))
+			if err != nil {
 				return err
 			}
-
-			u.Blocks += kept
 			u.Pruned += pruned
-			tables = append(tables, tablesEndingIn(prefix, levels)...)
 		}
 
 		levels, err := db.SSTables()
 		if err != nil {
 			return err
 		}
-		_, u.Linked = c.withoutLinked(db.disk.FS, slices.Concat(levels...))
-		tables, linkedBlocks := c.withoutLinked(db.disk.FS, tables)
-		u.Blocks -= min(u.Blocks, linkedBlocks)
-
-		// Pruning also changes the indexes. A compaction then writes their linked tables again, while the old files stay.
-		linkedIndexes := u.Linked - min(u.Linked, linkedBlocks)
-		u.ShrinksAt = c.shrinkingHeight(tables, diskspace.FlushUnits*c.Unit()+linkedIndexes)
+		for _, table := range slices.Concat(levels...) {
+			if hasOtherLink(db.disk.FS, db.disk.FS.PathJoin(c.dir, table.BackingSSTNum.String()+".sst")) {
+				u.Linked += table.Size
+			}
+		}
 		return nil
 	})
 	if err != nil {
 		return diskspace.Usage{}, c.wrapError("measure", err)
 	}
 	return u, nil
-}
-
-// withoutLinked returns the tables whose files have no other hard link, and the size of the rest.
-func (c *chainStore) withoutLinked(disk vfs.FS, tables []pebble.SSTableInfo) (own []pebble.SSTableInfo, linkedBytes uint64) {
-	for _, table := range tables {
-		if hasOtherLink(disk, disk.PathJoin(c.dir, table.BackingSSTNum.String()+".sst")) {
-			linkedBytes += table.Size
-		} else {
-			own = append(own, table)
-		}
-	}
-
-	return own, linkedBytes
-}
-
-// tablesEndingIn returns the tables whose last key has a prefix, in the order of that key.
-func tablesEndingIn(prefix byte, levels [][]pebble.SSTableInfo) []pebble.SSTableInfo {
-	tables := slices.DeleteFunc(slices.Concat(levels...), func(t pebble.SSTableInfo) bool { return t.Largest.UserKey[0] != prefix })
-	slices.SortFunc(tables, func(a, b pebble.SSTableInfo) int { return bytes.Compare(a.Largest.UserKey, b.Largest.UserKey) })
-
-	return tables
-}
-
-// shrinkingHeight returns diskspace.Usage.ShrinksAt. A table takes its space until all its blocks are pruned, and the
-// newest block is never pruned. cost is the bytes that pruning itself writes.
-func (c *chainStore) shrinkingHeight(tables []pebble.SSTableInfo, cost uint64) uint64 {
-	var freed uint64
-	for _, table := range tables {
-		last, err := blockHeight(table.Largest.UserKey)
-		if err != nil || last >= c.Head() {
-			continue
-		}
-
-		if freed += table.Size; freed >= cost {
-			return last + 1
-		}
-	}
-	return 0
 }
 
 // Reclaim implements diskspace.Store. A deletion frees nothing until a compaction, and even then not while an older

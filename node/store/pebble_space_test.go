@@ -40,7 +40,7 @@ func TestReclaimWithSnapshotAndPowerFailure(t *testing.T) {
 	}
 	must(c.Reclaim())
 
-	if usage, err := c.Usage(); err != nil || usage.Pruned > 0 || usage.Blocks < 1000<<10 {
+	if usage, err := c.Usage(); err != nil || usage.Pruned > 0 || usage.Total < 1000<<10 {
 		t.Errorf("the usage is %+v (%v)", usage, err)
 	}
 	entries := 0

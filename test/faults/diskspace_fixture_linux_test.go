@@ -184,10 +184,14 @@ func (s *spaceTest) nextTransfers() (batch []*types.Record) {
 	return batch
 }
 
-// expectChain checks that all nodes have executed all transfers.
+// expectChain checks that all nodes have executed all transfers, and that the first has at least keepBlocks blocks.
 func (s *spaceTest) expectChain(isPruned bool) {
 	s.Helper()
-	head := s.await(s.nodes[0], "is ready", func(status message.Status) bool { return status.Ready }).Height
+	first := s.await(s.nodes[0], "is ready", func(status message.Status) bool { return status.Ready })
+	head := first.Height
+	if head+1-first.EarliestHeight < min(head, first.KeepBlocks) {
+		s.Errorf("the first node has blocks %d to %d, and must keep %d", first.EarliestHeight, head, first.KeepBlocks)
+	}
 
 	for _, p := range s.nodes {
 		status := s.await(p, "catches up", func(status message.Status) bool { return status.Ready && status.Height >= head })

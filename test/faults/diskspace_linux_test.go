@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/test/processes"
 )
@@ -21,11 +22,21 @@ func TestDiskSpace(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	archive := func(spec *v1alpha1.PosNetworkSpec) { spec.Storage.KeepBlocks = new(int64) }
+	// With one transfer in each block, keepBlocks take about 6 MiB.
+	pruning := func(spec *v1alpha1.PosNetworkSpec) {
+		spec.Storage.KeepBlocks = new(int64(config.MinKeepBlocks))
+		spec.Builder.MaxRecords = 1
+	}
+	smallTransfers := func(spec *v1alpha1.PosNetworkSpec) {
+		pruning(spec)
+		spec.Builder.MaxRecords = 8
+	}
+	keepsTooMany := func(spec *v1alpha1.PosNetworkSpec) { spec.Storage.KeepBlocks = new(int64(100_000)) }
 	largeBlocks := func(spec *v1alpha1.PosNetworkSpec) {
 		spec.Builder.When = `pool.size >= 960 || pool.size > 0 && idle > duration("1s")`
 	}
 	staking := func(spec *v1alpha1.PosNetworkSpec) {
+		pruning(spec)
 		downtime := v1alpha1.DowntimePenalty{WindowBlocks: 100, JailBlocks: 60}
 		spec.Staking = &v1alpha1.Staking{EpochBlocks: 20, UnbondingBlocks: 200, Downtime: downtime}
 	}
@@ -36,15 +47,17 @@ func TestDiskSpace(t *testing.T) {
 		edit  func(*v1alpha1.PosNetworkSpec)
 		run   func(s *spaceTest, size int)
 	}{
-		{"own volume", 1, nil, overwriteVolume},
+		{"own volume", 1, pruning, overwriteVolume},
 		{"shared volume with staking", 4, staking, overwriteVolume},
-		{"small transfers on an occupied volume", 1, nil, overwriteOccupiedVolume},
+		{"small transfers on an occupied volume", 1, smallTransfers, overwriteOccupiedVolume},
 		{"filled by another program", 1, nil, fillFromOutside},
+		{"filled by another program, with keepBlocks", 1, keepsTooMany, fillFromOutside},
 		{"filled by the database", 1, nil, startOnOwnFullVolume},
 		{"catching up with large blocks", 2, largeBlocks, catchUpOnSmallVolume},
-		{"state sync", 2, nil, syncStateOnSmallVolume},
-		{"archive", 1, archive, fillArchive},
-		{"archive that follows others", 2, archive, outgrowArchive},
+		{"state sync", 2, pruning, syncStateOnSmallVolume},
+		{"filled by records", 1, nil, fillWithRecords},
+		{"too small for keepBlocks", 1, keepsTooMany, fillWithRecords},
+		{"following others", 2, nil, outgrowVolume},
 		{"half full", 1, nil, func(s *spaceTest, size int) { keepHistory(s, size, 0, size/2) }},
 		{"15 percent free", 1, nil, func(s *spaceTest, _ int) { keepHistory(s, 500*mib, 425*mib, 30*mib) }},
 	} {
@@ -52,28 +65,29 @@ func TestDiskSpace(t *testing.T) {
 	}
 }
 
-// overwriteVolume writes three times the size of the volume, with a crash on the way.
+// overwriteVolume writes more than the volume holds, with a crash on the way. The volume has room for keepBlocks, but
+// not for the blocks since the oldest snapshot.
 func overwriteVolume(s *spaceTest, size int) {
-	s.mount(size, s.nodes...)
+	room := len(s.nodes) * size / 5
+	s.mount(size, s.nodes...).setFree(uint64(room))
 	s.start()
-	s.write(2 * size / len(s.nodes))
+	s.write(size / 6)
 	s.expectChain(true)
 
 	s.must(processes.Kill(s.nodes...))
 	s.start()
-	s.write(size / len(s.nodes))
+	s.write(size / 12)
 	s.expectChain(true)
-	s.expectLog(s.nodes[0], "the volume is too small for storage.keepBlocks")
 }
 
 // overwriteOccupiedVolume makes the indexes a large part of the data. Only compactions free their space.
 func overwriteOccupiedVolume(s *spaceTest, size int) {
-	free := size / 4
+	free := size / 6
 	s.dataBytes = 1
 	s.mount(size, s.nodes...).occupy(size - free)
 
 	s.start()
-	s.write(2 * free) // three times with the indexes
+	s.write(free / 2) // more than fits, with the headers and the indexes
 	s.expectChain(true)
 }
 
@@ -127,49 +141,54 @@ func startOnOwnFullVolume(s *spaceTest, size int) {
 	}
 
 	p.Binary = binary
+	s.must(p.Start())
+	s.await(p, "has opened its database", func(status message.Status) bool { return status.Height > 0 })
+
+	disk.setFree(uint64(size))
 	s.start()
 	s.nonce = s.committedNonce(p)
-	s.write(size)
-	s.expectChain(true)
+	s.write(size / 4)
+	s.expectChain(false)
 
 	if *oldNode != "" {
 		s.must(p.Stop())
 		disk.setFree(uint64(2 * size)) // for its larger logs and compactions
 		p.Binary = *oldNode
 		s.start()
-		s.expectChain(true)
+		s.expectChain(false)
 	}
 }
 
 // catchUpOnSmallVolume gets the blocks from a peer with much room, whose clients nothing slows down.
 func catchUpOnSmallVolume(s *spaceTest, size int) {
 	s.mount(64*size, s.nodes[0])
-	s.mount(size, s.nodes[1])
+	disk := s.mount(size, s.nodes[1])
 	s.start()
 	s.must(s.nodes[1].Kill())
 	s.write(2 * size)
 
 	s.start()
-	s.write(size / 4)
-	head := s.await(s.nodes[0], "has all blocks", func(status message.Status) bool { return status.EarliestHeight == 1 }).Height
-	s.await(s.nodes[1], "catches up", func(status message.Status) bool { return status.Height >= head })
+	s.await(s.nodes[1], "is full", isFull)
+
+	disk.setFree(uint64(4 * size))
+	s.expectChain(false)
 }
 
 func syncStateOnSmallVolume(s *spaceTest, size int) {
-	s.mount(size, s.nodes[0])
-	s.mount(size, s.nodes[1])
+	s.mount(size, s.nodes[0]).setFree(uint64(size / 5))
+	s.mount(size, s.nodes[1]).setFree(uint64(size / 5))
 	s.start()
-	s.write(size / 2)
+	s.write(size / 16)
 	s.must(s.nodes[1].Stop())
-	s.write(size)
+	s.write(size / 6)
 
 	s.start()
 	s.expectLog(s.nodes[1], "state sync finished")
-	s.write(size / 2)
+	s.write(size / 16)
 	s.expectChain(true)
 }
 
-func fillArchive(s *spaceTest, size int) {
+func fillWithRecords(s *spaceTest, size int) {
 	p := s.nodes[0]
 	disk := s.mount(size, p)
 	s.start()
@@ -188,8 +207,8 @@ func fillArchive(s *spaceTest, size int) {
 	s.expectChain(false)
 }
 
-// outgrowArchive commits blocks that a node has no space for, and cannot prevent.
-func outgrowArchive(s *spaceTest, size int) {
+// outgrowVolume commits blocks that a node has no space for, and cannot prevent.
+func outgrowVolume(s *spaceTest, size int) {
 	p := s.nodes[1]
 	s.mount(64*size, s.nodes[0])
 	disk := s.mount(size/4, p)

@@ -33,13 +33,9 @@ type Volume struct{ Size, Free uint64 }
 // Usage is the space that a store takes.
 type Usage struct {
 	Total    uint64
-	Blocks   uint64 // an estimate, without indexes, the newest blocks and linked files
 	Pruned   uint64 // an estimate of what Reclaim frees
 	Obsolete uint64 // files that are about to be deleted
 	Linked   uint64 // files with another hard link, as in a checkpoint: deleting them frees nothing
-
-	// ShrinksAt is the earliest height at which Reclaim frees more than its flush takes; 0: pruning cannot achieve that.
-	ShrinksAt uint64
 }
 
 // Store is the part of a store that manages its space. It is safe for concurrent use.

@@ -11,7 +11,7 @@ import (
 // them from undoing each other's work:
 //
 //   - Backfill stops at the floor, and the pruner deletes a block by number only below it.
-//   - A block that is deleted for its size or for space raises the floor until the next start.
+//   - A block that is deleted for its size raises the floor until the next start.
 //   - Backfill adds only blocks that fit the limit in bytes, and that leave more than the reserve of the volume free.
 
 // floor is the lowest height whose block the node should keep. It never falls.

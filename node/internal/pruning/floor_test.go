@@ -25,23 +25,22 @@ func TestFitsBackfill(t *testing.T) {
 	}
 }
 
-func TestPruningForRoomRaisesTheFloor(t *testing.T) {
-	bySize := newFixture(t, sizeGenesis(), config.Storage{KeepBlocks: 1000, MaxBytes: 1})
-	bySize.grow(3)
+func TestPruningForSizeRaisesTheFloor(t *testing.T) {
+	f := newFixture(t, sizeGenesis(), config.Storage{KeepBlocks: 1000, MaxBytes: 1})
+	f.grow(3)
 
-	bySpace, volume := newSpaceFixture(t, 1000, 6*testUnit)
-	if ok, err := bySpace.pruner.HasSpareSpace(1 << 40); ok || err != nil {
+	if floor := f.pruner.Floor(); floor == 1 || floor != f.db.EarliestHeight() {
+		t.Errorf("the floor is %d, and the earliest block %d", floor, f.db.EarliestHeight())
+	}
+}
+
+func TestBackfillNeedsSpareSpace(t *testing.T) {
+	f, _ := newSpaceFixture(t, 1000, 6*testUnit)
+
+	if ok, err := f.pruner.HasSpareSpace(1 << 40); ok || err != nil {
 		t.Errorf("a write that exceeds the volume: %v, %v", ok, err)
 	}
-	if ok, err := bySpace.pruner.HasSpareSpace(1); !ok {
+	if ok, err := f.pruner.HasSpareSpace(1); !ok {
 		t.Errorf("a small write does not fit: %v", err)
-	}
-	volume.free.Store(3 * testUnit)
-	bySpace.prune()
-
-	for _, f := range []*fixture{bySize, bySpace} {
-		if floor := f.pruner.Floor(); floor == 1 || floor != f.db.EarliestHeight() {
-			t.Errorf("the floor is %d, and the earliest block %d", floor, f.db.EarliestHeight())
-		}
 	}
 }

@@ -1,6 +1,6 @@
 // Package pruning deletes old blocks, and the entries that only they needed.
 //
-// Blocks go one by one, by their number, their size or the free space. Lists of participants and validator sets are stored by hash and
+// Blocks go one by one, by their number or their size. Lists of participants and validator sets are stored by hash and
 // shared between heights, so a garbage collector finds the unused ones. From protocol version 3 on, the changes of the
 // validator set that verifiers can skip are deleted too.
 package pruning
@@ -41,7 +41,7 @@ func New(c Config) *Pruner {
 	lowest := &floor{store: db, keepBlocks: c.Storage.KeepBlocks}
 
 	return &Pruner{
-		Space:      newSpace(c, lowest),
+		Space:      newSpace(c),
 		floor:      lowest,
 		keepBlocks: c.Storage.KeepBlocks,
 		history:    chain.NewHistory(db),
@@ -56,11 +56,14 @@ func New(c Config) *Pruner {
 func (p *Pruner) Store() store.Store { return p.store }
 
 // Step does a small piece of work, and reports whether there was any. It keeps the blocks from the height needed on.
-// It keeps those from the height wanted on only within the limit in bytes and the volume.
+// It keeps those from the height wanted on only within the limit in bytes, and while the volume has its reserve.
 func (p *Pruner) Step(needed, wanted uint64) (bool, error) {
-	freed, err := p.Space.step(needed)
+	plan, err := p.Space.step()
 	if err != nil || p.keepBlocks == 0 || !p.Space.canWrite() {
-		return freed, err
+		return plan.reclaimFiles, err
+	}
+	if plan.ignoreSnapshots {
+		wanted = needed
 	}
 
 	counted, err := p.size.count()
@@ -74,7 +77,7 @@ func (p *Pruner) Step(needed, wanted uint64) (bool, error) {
 	}
 
 	collected, err := p.collector.step()
-	return freed || counted || pruned || collected, err
+	return plan.reclaimFiles || counted || pruned || collected, err
 }
 
 func (p *Pruner) pruneBlock(needed, wanted uint64) (bool, error) {
@@ -83,15 +86,15 @@ func (p *Pruner) pruneBlock(needed, wanted uint64) (bool, error) {
 		return pruned, err
 	}
 
-	return pruneUnfit(p.history, p.floor, needed)
+	return p.pruneUnfit(needed)
 }
 
-// pruneUnfit deletes the earliest block for lack of room, unless it is needed. Backfill does not fetch it again.
-func pruneUnfit(history chain.History, f *floor, needed uint64) (bool, error) {
-	height := history.EarliestHeight()
-	pruned, err := history.Prune(1, needed)
+// pruneUnfit deletes the earliest block for the limit in bytes, unless it is needed. Backfill does not fetch it again.
+func (p *Pruner) pruneUnfit(needed uint64) (bool, error) {
+	height := p.history.EarliestHeight()
+	pruned, err := p.history.Prune(1, needed)
 	if pruned {
-		f.exclude(height)
+		p.floor.exclude(height)
 	}
 	return pruned, err
 }

@@ -7,7 +7,6 @@ import (
 	"sync/atomic"
 
 	"github.com/posnet/posnet/internal/basics/diskspace"
-	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/store"
 )
@@ -19,28 +18,26 @@ const (
 	copiesPerRequest = copiesPerWrite + 1
 )
 
-// Space keeps a reserve free on the volume. It prunes in rounds: it deletes some blocks, reclaims their files, and
-// measures again. Its exported methods are safe for concurrent use.
+// Space watches the reserve of free space on the volume, and stops the node before that is used up. Its exported methods
+// are safe for concurrent use.
 type Space struct {
 	disk  diskspace.Store // nil if the volume is unknown
 	store store.Store
-	floor *floor
 	log   *slog.Logger
 	nodes uint64
+
+	keepBlocks uint64
 
 	reserve  atomic.Uint64 // bytes
 	free     atomic.Uint64 // bytes at the last step
 	awaited  atomic.Uint64 // bytes for the write that waits
 	shortage atomic.Pointer[error]
 
-	// Of step alone:
-	planner  planner
-	isLogged bool
+	reclaimed uint64 // the earliest height at the last Reclaim; only step uses it
 }
 
-func newSpace(c Config, f *floor) *Space {
-	s := &Space{store: c.Store, floor: f, log: c.Logger, nodes: uint64(c.Peers) + 1}
-	s.planner = planner{keepBlocks: c.Storage.KeepBlocks, reclaimed: 1}
+func newSpace(c Config) *Space {
+	s := &Space{store: c.Store, log: c.Logger, nodes: uint64(c.Peers) + 1, keepBlocks: c.Storage.KeepBlocks, reclaimed: 1}
 	s.shortage.Store(new(error))
 
 	if disk, ok := c.Store.(diskspace.Store); ok && disk.Volume().Size > 0 {
@@ -99,33 +96,28 @@ func (s *Space) Warning() string {
 
 func (s *Space) canWrite() bool { return s.disk == nil || canFlush(s.disk.Volume(), s.disk.Unit()) }
 
-// step reports whether there was any work. It keeps the blocks from the height needed on.
-func (s *Space) step(needed uint64) (bool, error) {
+// step measures the volume, and reclaims files if the resulting plan says so.
+func (s *Space) step() (spacePlan, error) {
 	if s.disk == nil {
-		return false, nil
+		return spacePlan{}, nil
 	}
-	if s.planner.roundBytes > 0 && s.canWrite() {
-		return true, s.pruneBlock(needed)
-	}
-	s.planner.roundBytes = 0
-	s.planner.reclaimed = min(s.planner.reclaimed, s.store.EarliestHeight()) // after backfill
 
 	m, err := s.measure()
 	if err != nil {
-		return false, err
+		return spacePlan{}, err
 	}
 
-	action, shortage := s.planner.plan(m, blockRange{head: s.store.Head(), earliest: s.store.EarliestHeight(), needed: needed})
-	s.report(m, shortage)
+	earliest := s.store.EarliestHeight()
+	s.reclaimed = min(s.reclaimed, earliest) // after backfill
 
-	switch action {
-	case reclaimFiles:
-		return true, s.reclaim()
-	case startRound:
-		s.startRound(m)
-		return true, nil
+	plan := planSpace(m, blockRange{earliest: earliest, head: s.store.Head(), keepBlocks: s.keepBlocks, reclaimed: s.reclaimed})
+	s.report(m, plan.shortage)
+	if !plan.reclaimFiles {
+		return plan, nil
 	}
-	return false, nil
+
+	s.reclaimed = earliest
+	return plan, s.disk.Reclaim()
 }
 
 // measure reads the usage of the store only if the free space may be too little.
@@ -162,34 +154,4 @@ func (s *Space) report(m measurement, shortage error) {
 	default:
 		s.log.Warn(warning, "freeBytes", m.free, "neededBytes", m.reserve/rejectDivisor+m.awaited)
 	}
-}
-
-func (s *Space) startRound(m measurement) {
-	s.planner.beginRound(m, s.store.Head())
-
-	if !s.isLogged {
-		s.isLogged = true
-		s.log.Warn("the volume is too small for storage.keepBlocks, keeping fewer blocks", "freeBytes", m.free, "maxBytes", m.Total)
-	}
-}
-
-func (s *Space) pruneBlock(needed uint64) error {
-	block, certificate, err := s.store.Block(s.store.EarliestHeight())
-	if err != nil && !errors.Is(err, store.ErrNotFound) { // state sync can delete it
-		return err
-	}
-	s.planner.countBlock(s.store.EarliestHeight(), uint64(len(block)+len(certificate)))
-
-	pruned, err := pruneUnfit(chain.NewHistory(s.store), s.floor, needed)
-	if err != nil || pruned && s.planner.roundBytes > 0 {
-		return err
-	}
-
-	s.planner.roundBytes = 0
-	return s.reclaim()
-}
-
-func (s *Space) reclaim() error {
-	s.planner.reclaimed = s.store.EarliestHeight()
-	return s.disk.Reclaim()
 }

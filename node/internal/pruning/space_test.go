@@ -63,64 +63,53 @@ func (f *fixture) addTables(size int) {
 	f.must(f.pruner.Space.disk.Reclaim())
 }
 
-func TestPruningForSpace(t *testing.T) {
-	for _, test := range []struct {
-		keepBlocks uint64
-		size       int
-		prunes     bool
-	}{
-		{1000, testUnit * 3 / 2, false}, // the flush would take more space
-		{1000, 6 * testUnit, true},
-		{0, 6 * testUnit, false},
+func TestShortagePrunesDownToKeepBlocks(t *testing.T) {
+	const head, oldestSnapshot = 96, 5
+	const ample, short = 100 * testUnit, 3 * testUnit
+
+	for name, c := range map[string]struct{ keepBlocks, free, needed, earliest uint64 }{
+		"with space, the snapshot keeps its blocks": {40, ample, head, oldestSnapshot},
+		"without, only keepBlocks stay":             {40, short, head, head - 39},
+		"and the blocks that the node needs":        {40, short, 10, 10},
+		"the chain is shorter than keepBlocks":      {1000, short, head, 1},
+		"the node keeps all blocks":                 {0, short, head, 1},
 	} {
-		t.Run(fmt.Sprint(test), func(t *testing.T) {
-			f, volume := newSpaceFixture(t, test.keepBlocks, test.size)
-			volume.free.Store(3 * testUnit)
+		t.Run(name, func(t *testing.T) {
+			f, volume := newSpaceFixture(t, c.keepBlocks, head*testUnit/16)
+			volume.free.Store(c.free)
 
-			// Files count as free space until Pebble has deleted them in the background.
-			await.NoError(t, "the volume is reported as short", func() error {
-				if f.prune(); f.pruner.Space.Warning() == "" {
-					return errors.New("there is no warning")
-				}
-				return nil
-			})
+			for busy := true; busy; {
+				var err error
+				busy, err = f.pruner.Step(c.needed, oldestSnapshot)
+				f.must(err)
+			}
 
-			if earliest := f.db.EarliestHeight(); (earliest > 1) != test.prunes {
-				t.Errorf("it has blocks %d to %d, and the warning %q", earliest, f.db.Head(), f.pruner.Space.Warning())
+			if earliest := f.db.EarliestHeight(); earliest != c.earliest {
+				t.Errorf("it has blocks %d to %d, want those from %d on", earliest, f.db.Head(), c.earliest)
 			}
 		})
 	}
 }
 
-// pinnedStore does not shrink, as if a reader kept its files open.
-type pinnedStore struct{ diskspace.Store }
+func TestShortageReclaimsPrunedBlocks(t *testing.T) {
+	f, volume := newSpaceFixture(t, 16, 8*testUnit)
+	volume.free.Store(3 * testUnit) // too little for a compaction
 
-func (s pinnedStore) Usage() (diskspace.Usage, error) {
-	u, err := s.Store.Usage()
-	u.Total, u.Obsolete = 16*testUnit, 0
-	return u, err
-}
+	// Files count as free space until Pebble has deleted them in the background.
+	await.NoError(t, "the node asks for space", func() error {
+		if f.prune(); f.pruner.Space.Warning() == "" {
+			return errors.New("there is no warning")
+		}
+		return nil
+	})
 
-func TestPruningStopsIfItFreesNothing(t *testing.T) {
-	f, volume := newSpaceFixture(t, 1000, 16*testUnit)
-	f.pruner.Space.disk = pinnedStore{f.pruner.Space.disk}
-	volume.free.Store(3 * testUnit)
-	f.prune()
-	f.prune()
-
-	earliest := f.db.EarliestHeight()
-	if earliest > f.db.Head()/2 || f.pruner.Space.Warning() == "" {
-		t.Fatalf("it has blocks %d to %d, and the warning %q", earliest, f.db.Head(), f.pruner.Space.Warning())
-	}
-
-	volume.free.Add(testUnit / 2)
-	if f.prune(); f.db.EarliestHeight() == earliest {
-		t.Error("pruning does not resume after it has had an effect")
+	if usage, err := f.pruner.Space.disk.Usage(); err != nil || usage.Pruned >= 2*testUnit {
+		t.Errorf("the usage is %+v (%v)", usage, err)
 	}
 }
 
-// linkTables gives each table of a data directory a second name in the returned directory, as a checkpoint does.
-func (f *fixture) linkTables(dir string) string {
+// linkTables gives each table of a data directory a second name, as a checkpoint does.
+func (f *fixture) linkTables(dir string) {
 	checkpoint := f.t.TempDir()
 	tables, err := filepath.Glob(filepath.Join(dir, "*", "*.sst"))
 	f.must(err)
@@ -130,39 +119,22 @@ func (f *fixture) linkTables(dir string) string {
 			f.must(err)
 		}
 	}
-	return checkpoint
 }
 
-func TestPruningSparesBlocksOfCheckpoint(t *testing.T) {
-	for name, makeUseful := range map[string]func(f *fixture, checkpoint string){
-		"the checkpoint is deleted": func(f *fixture, checkpoint string) { f.must(os.RemoveAll(checkpoint)) },
-		"the chain outgrows it":     func(f *fixture, _ string) { f.addTables(6 * testUnit) },
-	} {
-		t.Run(name, func(t *testing.T) {
-			dir := t.TempDir()
-			f, volume := newSpaceFixtureIn(t, vfs.Default, dir, 1000, 6*testUnit)
-			volume.free.Store(3 * testUnit) // too little for a compaction, which could replace the tables
-			checkpoint := f.linkTables(dir)
+func TestShortageNamesCheckpoints(t *testing.T) {
+	dir := t.TempDir()
+	f, volume := newSpaceFixtureIn(t, vfs.Default, dir, 0, 6*testUnit)
+	volume.free.Store(3 * testUnit) // too little for a compaction, which could replace the tables
+	f.linkTables(dir)
 
-			for free, isHalted := range map[uint64]bool{3 * testUnit: false, 2 * testUnit: true} {
-				volume.free.Store(free)
-				await.NoError(t, "the shortage is reported", func() error {
-					if f.prune(); f.pruner.Space.Warning() == "" || (f.pruner.Space.CheckBlocks() != nil) != isHalted {
-						return fmt.Errorf("the warning is %q", f.pruner.Space.Warning())
-					}
-					return nil
-				})
-
-				if warning := f.pruner.Space.Warning(); f.db.EarliestHeight() > 1 || !strings.Contains(warning, "checkpoint") {
-					t.Fatalf("it has blocks %d to %d, and the warning %q", f.db.EarliestHeight(), f.db.Head(), warning)
-				}
+	for free, isHalted := range map[uint64]bool{3 * testUnit: false, 2 * testUnit: true} {
+		volume.free.Store(free)
+		await.NoError(t, "the shortage is reported", func() error {
+			f.prune()
+			if warning := f.pruner.Space.Warning(); !strings.Contains(warning, "checkpoint") || (f.pruner.Space.CheckBlocks() != nil) != isHalted {
+				return fmt.Errorf("the warning is %q", warning)
 			}
-
-			volume.free.Store(3 * testUnit)
-			makeUseful(f, checkpoint)
-			if f.prune(); f.db.EarliestHeight() == 1 {
-				t.Error("pruning does not resume")
-			}
+			return nil
 		})
 	}
 }
@@ -177,23 +149,6 @@ func TestBlockLimitFollowsVolume(t *testing.T) {
 		if got, want := f.pruner.Space.MaxBlockBytes(), int(diskspace.BlockUnits*diskspace.Unit(free)); got != want {
 			t.Errorf("with %d bytes free, the limit is %d, want %d", free, got, want)
 		}
-	}
-}
-
-func TestPruningForSpaceKeepsNeededBlocks(t *testing.T) {
-	f, volume := newSpaceFixture(t, 1000, 16*testUnit)
-	volume.free.Store(3 * testUnit)
-	f.pruner.Space.planner.roundBytes = 16 * testUnit
-
-	const needed = 10
-	for busy := true; busy; {
-		var err error
-		busy, err = f.pruner.Step(needed, 1)
-		f.must(err)
-	}
-
-	if earliest := f.db.EarliestHeight(); earliest != needed {
-		t.Errorf("the earliest block is %d, and %d is needed", earliest, needed)
 	}
 }
 

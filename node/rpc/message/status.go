@@ -96,7 +96,7 @@ type Status struct {
 
 	// Archive is present if the node keeps all blocks, unless its release is 0.3.0 or earlier.
 	Archive *ArchiveStatus `json:"archive,omitempty"`
-	// KeepBlocks is the number of blocks that the node keeps while it has space. It is absent for an archive.
+	// KeepBlocks is the number of blocks that the node keeps. It is absent if the node keeps all.
 	KeepBlocks uint64 `json:"keepBlocks,omitempty"`
 
 	// Reverts is how often the network went back to a checkpoint. If it has grown, earlier blocks and records may be gone.
