@@ -2,6 +2,7 @@ package devnet
 
 import (
 	"context"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/devnet/internal/lifecycle"
 	"github.com/posnet/posnet/devnet/internal/stored"
+	"github.com/posnet/posnet/internal/localnet/layout"
 	"github.com/posnet/posnet/node/config"
 )
 
@@ -127,4 +129,39 @@ func storedStakes(n *Network) lifecycle.Stakes {
 	s := n.supervisor.State()
 
 	return stored.Stakes(n.supervisor.Dir, s.Genesis, s.ID)
+}
+
+// TestOldDefaultKeepsAllBlocks continues networks that have stored the default of release 0.8.0, or a choice of the user.
+func TestOldDefaultKeepsAllBlocks(t *testing.T) {
+	for name, c := range map[string]struct {
+		stored, declared int64
+		isNamedWithFile  bool
+		want             int64
+	}{
+		"the old default":         {100_000, 100_000, false, 0},
+		"named with -f":           {100_000, 100_000, true, 0},
+		"another value":           {5000, 100_000, false, 5000},
+		"the same value, but set": {100_000, 0, false, 100_000},
+	} {
+		t.Run(name, func(t *testing.T) {
+			dir := t.TempDir()
+			old := testManifest(t, "[{name: a, stake: 5}]", fmt.Sprintf("  storage: {keepBlocks: %d}", c.stored))
+			old.Name = "dev"
+			mustRun(t, testRunOptions(t, dir, old, 1))
+
+			declared := fmt.Appendf(nil, `{"keepBlocks": %d}`, c.declared)
+			if err := os.WriteFile(filepath.Join(dir, "dev", layout.Retention), declared, 0o600); err != nil {
+				t.Fatal(err)
+			}
+
+			r := testRunOptions(t, dir, nil, 1)
+			if c.isNamedWithFile {
+				r.Manifest = old
+				r.Source = filepath.Join(dir, "dev", layout.Manifest)
+			}
+			if got := *mustRun(t, r).Spec.Storage.KeepBlocks; got != c.want {
+				t.Errorf("it keeps %d blocks, want %d", got, c.want)
+			}
+		})
+	}
 }

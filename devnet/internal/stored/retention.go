@@ -2,6 +2,7 @@ package stored
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"reflect"
 	"strings"
@@ -53,8 +54,14 @@ func (g *RetentionGuard) AtStart(m *v1alpha1.PosNetwork) (*v1alpha1.PosNetwork, 
 		return m, nil
 	}
 
+	if g.runsLastManifest() && hasOldDefault(g.dir, last) {
+		m = m.DeepCopy()
+		m.Spec.Storage.KeepBlocks = new(int64(0))
+		g.declared.Store(new(lifecycle.RetentionOf(&m.Spec)))
+	}
+
 	// The flag --spec applies to one run, so its absence is no edit. Without the record, no edit is known.
-	before, isKnown := g.load()
+	before, isKnown := loadDeclared(g.dir)
 	if g.isSample || !isKnown {
 		before = *g.declared.Load()
 	}
@@ -100,13 +107,44 @@ func originalSample(source string) (*v1alpha1.PosNetwork, bool) {
 	return m, err == nil
 }
 
-func (g *RetentionGuard) load() (declared lifecycle.Retention, isKnown bool) {
+// oldKeepBlocks is the default of storage.keepBlocks up to release 0.8.0, which stored it with each manifest.
+const oldKeepBlocks = 100_000
+
+// hasOldDefault reports whether the stored manifest prunes only because of the default of an earlier release.
+//
+// The declared retention tells the releases apart: it is that of the sample, without posnet set. If it has another value,
+// the user has chosen 100000. If it has the same, or is missing, nothing shows a choice, so the blocks stay.
+func hasOldDefault(d *state.NetworkDir, last *v1alpha1.PosNetwork) bool {
+	declared, isKnown := loadDeclared(d)
+	isChosen := isKnown && declared.KeepBlocks != oldKeepBlocks
+
+	return lifecycle.RetentionOf(&last.Spec).KeepBlocks == oldKeepBlocks && !isChosen
+}
+
+// WithoutOldDefault returns the keepBlocks for a revert to a checkpoint. Nothing shows whether a user has chosen the old
+// default in it, so that value does not make a network prune which keeps all blocks.
+func WithoutOldDefault(saved, current *v1alpha1.PosNetworkSpec) *int64 {
+	if lifecycle.RetentionOf(saved).KeepBlocks == oldKeepBlocks && lifecycle.RetentionOf(current).KeepBlocks == 0 {
+		return new(int64(0))
+	}
+	return saved.Storage.KeepBlocks
+}
+
+// runsLastManifest reports whether the source is the stored manifest, as posnet advises if it does not know the original.
+func (g *RetentionGuard) runsLastManifest() bool {
+	source, sourceErr := os.Stat(g.source)
+	last, lastErr := os.Stat(filepath.Join(g.dir.Path(), layout.Manifest))
+
+	return sourceErr == nil && lastErr == nil && os.SameFile(source, last)
+}
+
+func loadDeclared(d *state.NetworkDir) (declared lifecycle.Retention, isKnown bool) {
 	var stored struct {
 		KeepBlocks *int64   `json:"keepBlocks"`
 		Archives   []string `json:"archives"`
 	}
 
-	data, err := jsonfile.Read(filepath.Join(g.dir.Path(), layout.Retention), maxRetentionBytes)
+	data, err := jsonfile.Read(filepath.Join(d.Path(), layout.Retention), maxRetentionBytes)
 	if err != nil || jsonfile.Decode(data, &stored) != nil || stored.KeepBlocks == nil {
 		return lifecycle.Retention{}, false
 	}
@@ -123,7 +161,7 @@ func (g *RetentionGuard) Declare(m *v1alpha1.PosNetwork) error {
 
 // Store writes the declared retention, unless the directory has it. A reset deletes the file.
 func (g *RetentionGuard) Store() error {
-	if stored, isKnown := g.load(); isKnown && reflect.DeepEqual(stored, *g.declared.Load()) {
+	if stored, isKnown := loadDeclared(g.dir); isKnown && reflect.DeepEqual(stored, *g.declared.Load()) {
 		return nil
 	}
 

@@ -105,6 +105,9 @@ func DevManifest(dir string, reset bool) (*v1alpha1.PosNetwork, error) {
 	m.Name = builtin.Name
 	m.Spec.API = builtin.Spec.API // --allowed-hosts applies to one run
 	m.Spec.Hibernate = false
+	if hasOldDefault(d, m) {
+		m.Spec.Storage.KeepBlocks = builtin.Spec.Storage.KeepBlocks
+	}
 
 	return m, nil
 }
