@@ -58,6 +58,8 @@ type Observation struct {
 	// HasHosts reports whether the cluster has at least that many hosts for the network. Without it, only those in use count.
 	HasHosts func(count int) bool
 
+	// IsLocal is true for the processes of posnet up. They share the disks of one host, and ignore storage.size.
+	IsLocal bool
 	// IsOutsideCluster is true for an operator without a pod, whose host usually has no route to the pods.
 	IsOutsideCluster bool
 }
@@ -114,6 +116,7 @@ type Node struct {
 	// Set by NodeHistory.
 	WorkingSince  time.Time // when the node started working on the current block; zero: it does not
 	ClaimedHeight uint64    // greatest reported height that all other nodes must have by now; 0: none
+	AdvancedAt    time.Time // when its height last rose while it was not ready, as during a replay; zero: never
 
 	// Set only in a cluster.
 	Zone       string // of Host, if that is known

@@ -2,31 +2,19 @@ package conditions
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/protocol/archive"
-	"github.com/posnet/posnet/node/rpc/message"
 )
 
-// A volume is nearly full if both less than 1/lowSpaceDivisor of its size and less than
-// lowSpaceBytes are free. A sixth of 1 GiB lasts for days.
-const lowSpaceDivisor, lowSpaceBytes = 6, 1 << 30
+var archiveReasons = map[archive.Kind]string{archive.Behind: "ArchiveBehind", archive.Stranded: "ArchiveStranded"}
 
-func isLow(d message.Disk) bool {
-	return d.Size > 0 && d.Free < min(d.Size/lowSpaceDivisor, lowSpaceBytes)
-}
-
-const reasonVolumeNearlyFull = "VolumeNearlyFull"
-
-var archiveReasons = map[archive.Kind]string{
-	archive.LowSpace: reasonVolumeNearlyFull, archive.Behind: "ArchiveBehind", archive.Stranded: "ArchiveStranded",
-}
-
-// maxArchiveWarnings keeps the message readable if all nodes are archives.
-const maxArchiveWarnings = 3
+// maxStorageEntries keeps the message readable if all nodes of a large network have the same issue.
+const maxStorageEntries = 3
 
 func lastHeights(previous []v1alpha1.ValidatorStatus) map[string]uint64 {
 	heights := map[string]uint64{}
@@ -36,32 +24,50 @@ func lastHeights(previous []v1alpha1.ValidatorStatus) map[string]uint64 {
 	return heights
 }
 
+// Heights returns those of the nodes in a status, by name.
+func Heights(nodes []v1alpha1.ValidatorStatus) map[string]uint64 { return lastHeights(nodes) }
+
 func storageLow(e *evaluation) metav1.Condition {
 	var nodes []archive.Node
-	var low []string
 	for _, n := range e.Nodes {
-		node := archive.Node{Name: n.Name, Status: n.Status, IsArchive: n.IsArchive, LastHeight: e.lastHeights[n.Name]}
-		nodes = append(nodes, node)
-		if n.Status != nil && isLow(n.Status.Disk) && !node.KeepsAllBlocks() {
-			low = append(low, fmt.Sprintf("%s (%d of %d MiB free)", n.Name, n.Status.Disk.Free>>20, n.Status.Disk.Size>>20))
-		}
+		nodes = append(nodes, archive.Node{Name: n.Name, Status: n.Status, IsArchive: n.IsArchive, LastHeight: e.lastHeights[n.Name]})
 	}
 
-	reason := reasonVolumeNearlyFull
+	reason := "VolumeNearlyFull"
 	var messages []string
 	if warnings := archive.Warnings(nodes); len(warnings) > 0 {
 		reason = archiveReasons[warnings[0].Kind]
-		for _, w := range warnings[:min(len(warnings), maxArchiveWarnings)] {
+		for _, w := range warnings[:min(len(warnings), maxStorageEntries)] {
 			messages = append(messages, w.Message)
 		}
 	}
-	if len(low) > 0 {
-		messages = append(messages, "volumes of validators are nearly full: "+strings.Join(low, ", ")+
-			". Increase spec.storage.size, or decrease spec.storage.keepBlocks")
+	if e.IsLocal {
+		messages = append(messages, archive.DiskWarnings(nodes)...)
+	} else if low := archive.LowOnSpace(nodes); len(low) > 0 {
+		messages = append(messages, describeVolumes(low, nodes))
 	}
 
 	if len(messages) == 0 {
 		return conditionFalse("SufficientSpace", "no volume is nearly full")
 	}
 	return conditionTrue(reason, "%s", strings.Join(messages, "; "))
+}
+
+// describeVolumes names the nodes that are low on space, and the remedy for all of them.
+func describeVolumes(low, all []archive.Node) string {
+	var volumes []string
+	for _, n := range low[:min(len(low), maxStorageEntries)] {
+		volumes = append(volumes, fmt.Sprintf("%s (%d of %d MiB free)", n.Name, n.Status.Disk.Free>>20, n.Status.Disk.Size>>20))
+	}
+	if more := len(low) - len(volumes); more > 0 {
+		volumes = append(volumes, fmt.Sprintf("and %d more", more))
+	}
+	text := "volumes run short of space: " + strings.Join(volumes, ", ") + ". A node stops on a full volume, so raise its storage.size"
+
+	// If only other nodes prune, these have storage.archive, which keepBlocks does not affect.
+	prunes := func(n archive.Node) bool { return !n.KeepsAllBlocks() }
+	if slices.ContainsFunc(all, prunes) && !slices.ContainsFunc(low, prunes) {
+		return text
+	}
+	return text + ", or keep fewer blocks with spec.storage.keepBlocks, which deletes the older ones for good"
 }

@@ -34,6 +34,28 @@ func TestStorageLow(t *testing.T) {
 	}
 }
 
+func TestStorageLowAdvisesOnce(t *testing.T) {
+	var nodes []conditions.Node
+	for _, name := range []string{"alice", "bob", "carol", "dave"} {
+		status := &message.Status{Ready: true, Disk: message.Disk{Size: 6 << 30, Free: 1 << 30}}
+		nodes = append(nodes, conditions.Node{Name: name, Stake: 1, IsArchive: true, Status: status})
+	}
+
+	for isLocal, want := range map[bool]map[string]int{
+		false: {"storage.size": 1, "storage.keepBlocks": 1, "archive": 0},
+		true:  {"MiB free": 1, "storage.size": 0, "archive": 0},
+	} {
+		s := conditions.Status(conditions.Observation{Nodes: nodes, IsLocal: isLocal}, v1alpha1.PosNetworkStatus{})
+		c := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionStorageLow)
+
+		for text, count := range want {
+			if c.Status != "True" || strings.Count(c.Message, text) != count {
+				t.Errorf("local: %v: want %q %d times in the condition %s: %s", isLocal, text, count, c.Status, c.Message)
+			}
+		}
+	}
+}
+
 func TestStorageLowWithArchive(t *testing.T) {
 	peer := func(earliest, height uint64) *message.Status {
 		return &message.Status{EarliestHeight: earliest, Height: height, KeepBlocks: 1000}
@@ -56,7 +78,7 @@ func TestStorageLowWithArchive(t *testing.T) {
 		"last chance":          {nil, peer(100, 1099), "ArchiveBehind", "start it now"},
 		"stopped for too long": {nil, peer(102, 1101), "ArchiveStranded", "blocks 100 to 101"},
 		"another archive":      {nil, archive(5000, 0, 900), "SufficientSpace", ""},
-		"stranded":             {archive(99, 200, 900), nil, "ArchiveStranded", "keeper: the archive lacks blocks 100 to 200"},
+		"stranded":             {archive(99, 200, 900), nil, "ArchiveStranded", "keeper: the node lacks blocks 100 to 200"},
 	} {
 		o := conditions.Observation{Nodes: []conditions.Node{
 			{Name: "keeper", Stake: 1, IsArchive: true, Status: tt.keeper}, {Name: "alice", Stake: 9, Status: tt.peer},
@@ -64,7 +86,7 @@ func TestStorageLowWithArchive(t *testing.T) {
 		s := conditions.Status(o, v1alpha1.PosNetworkStatus{ValidatorStatuses: []v1alpha1.ValidatorStatus{{Name: "keeper", Height: 99}}})
 
 		c := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionStorageLow)
-		if c.Reason != tt.reason || !strings.Contains(c.Message, tt.text) || strings.Contains(c.Message, "decrease") {
+		if c.Reason != tt.reason || !strings.Contains(c.Message, tt.text) || strings.Contains(c.Message, "keepBlocks") {
 			t.Errorf("%s: the condition is %s: %s", name, c.Reason, c.Message)
 		}
 	}

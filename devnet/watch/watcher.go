@@ -71,7 +71,8 @@ func (w *Watcher) Poll(ctx context.Context, n Network) *Snapshot {
 	}
 	spec := &n.Manifest.Spec
 	o := conditions.Observation{
-		Time: time.Now(), Generation: n.Manifest.Generation, Paused: spec.Paused, Hibernated: spec.Hibernate, Progress: n.Progress,
+		IsLocal: true,
+		Time:    time.Now(), Generation: n.Manifest.Generation, Paused: spec.Paused, Hibernated: spec.Hibernate, Progress: n.Progress,
 		StallTimeout: conditions.StallTimeout(spec.Consensus), Endpoints: endpoints(n.Nodes), Flags: n.Flags,
 	}
 	polled.Fill(&o)

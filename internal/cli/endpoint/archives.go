@@ -16,8 +16,8 @@ import (
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
-// WarnOfArchives writes a line for each risk to the history of an archive. It covers all nodes of a local network, and
-// otherwise the connected node. Call it after Open.
+// WarnOfArchives writes a line for each risk to the history of an archive, and for each disk that runs short. It covers all nodes
+// of a local network, and otherwise the connected node. Call it after Open.
 func (e *Flags) WarnOfArchives(ctx context.Context, w io.Writer, connected message.Status) {
 	nodes := []archive.Node{{Name: connected.Name, Status: &connected}}
 
@@ -37,6 +37,9 @@ func (e *Flags) WarnOfArchives(ctx context.Context, w io.Writer, connected messa
 		if !isNotReadyReason {
 			fmt.Fprintln(w, "Warning:", printable.Line(warning.Message, maxNoteBytes))
 		}
+	}
+	for _, line := range archive.DiskWarnings(nodes) {
+		fmt.Fprintln(w, "Warning:", printable.Line(line, maxNoteBytes))
 	}
 }
 
@@ -103,15 +106,20 @@ func (e *Flags) AdviseArchive(ctx context.Context, connected message.Status, nee
 		return "", false
 	}
 
+	role := "the archive"
+	if connected.Archive != nil { // all nodes may keep all blocks, without a setting
+		role = "the node"
+	}
+
 	for _, node := range n.Nodes {
 		switch {
 		case !node.Archive, node.Name == connected.Name:
 		case !node.Running:
 			start := n.Lines().Command("start", node.Name)
-			advice = fmt.Sprintf("the archive %s may have %s, but is stopped: run %s", node.Name, need.What, start)
+			advice = fmt.Sprintf("%s %s may have %s, but is stopped: run %s", role, node.Name, need.What, start)
 			isFound = true
 		case need.IsMetAt(ctx, &Flags{URL: node.URL}, connected):
-			return fmt.Sprintf("the archive %s has %s: to use it, set --url %s", node.Name, need.What, shell.Words(node.URL)), true
+			return fmt.Sprintf("%s %s has %s: to use it, set --url %s", role, node.Name, need.What, shell.Words(node.URL)), true
 		}
 	}
 	return advice, isFound
@@ -148,7 +156,7 @@ func (c *Connection) ExplainUnknown(ctx context.Context, err error, need Need) e
 }
 
 // noArchive does not claim that the blocks are gone, because a command knows only some nodes.
-const noArchive = "found no archive that can help: what all nodes have pruned is gone"
+const noArchive = "found no node that can help: what all nodes have pruned is gone"
 
 func (c *Connection) withArchive(ctx context.Context, err error, need Need) error {
 	if advice, isFound := c.endpoint.AdviseArchive(ctx, c.Node, need); isFound {

@@ -11,8 +11,10 @@ import (
 )
 
 const (
-	// An archive cannot prune, so it gets an early warning: with less than both a third of its volume and 2 GiB free.
+	// A node that keeps all blocks only grows, so it gets an early warning: with less than both a third of its volume and 2 GiB free.
 	lowSpaceDivisor, lowSpaceBytes = 3, 2 << 30
+	// One that prunes can stay at any size. It gets a warning below both a sixth of its volume and 1 GiB.
+	prunedLowSpaceDivisor, prunedLowSpaceBytes = 6, 1 << 30
 	// maxUsualLag is the number of blocks by which healthy nodes can differ in one poll.
 	maxUsualLag = 20
 )
@@ -35,8 +37,7 @@ type Kind int
 
 // The kinds of warnings.
 const (
-	LowSpace Kind = iota // its volume runs short
-	Behind               // its peers are about to prune blocks that it lacks
+	Behind   Kind = iota // its peers are about to prune blocks that it lacks
 	Stranded             // they have pruned them
 )
 
@@ -47,10 +48,41 @@ type Warning struct {
 	Message string // with the name of the node and the remedy
 }
 
-// ExplainGap describes an archive that cannot get the blocks from one height to another.
+// ExplainGap describes a node that keeps all blocks, and cannot get those from one height to another. That is the default,
+// so the text names no setting.
 func ExplainGap(from, to uint64) string {
-	return fmt.Sprintf("the archive lacks blocks %d to %d, which its reachable peers have pruned: start a node that has them; "+
-		"or, to give up its history, turn storage.archive off (keepBlocks must not be 0) or delete its data directory", from, to)
+	return fmt.Sprintf("the node lacks blocks %d to %d, which its reachable peers have pruned: start a node that has them; "+
+		"or, to give up its history, delete its data directory", from, to)
+}
+
+// LowOnSpace returns the responding nodes whose volumes run short, well before they reject records.
+func LowOnSpace(nodes []Node) (low []Node) {
+	for _, n := range nodes {
+		if n.Status == nil {
+			continue
+		}
+
+		d := n.Status.Disk
+		isNearlyFull := d.Free < min(d.Size/prunedLowSpaceDivisor, prunedLowSpaceBytes)
+		if isNearlyFull || (n.KeepsAllBlocks() && isLowOnSpace(d)) {
+			low = append(low, n)
+		}
+	}
+	return low
+}
+
+// DiskWarnings returns a line for each disk that runs short, for nodes on one host. Their polls differ in the free space, so
+// equal sizes count as the same disk.
+func DiskWarnings(nodes []Node) (lines []string) {
+	isReported := map[uint64]bool{}
+	for _, n := range LowOnSpace(nodes) {
+		if d := n.Status.Disk; !isReported[d.Size] {
+			isReported[d.Size] = true
+			lines = append(lines, fmt.Sprintf("the disk of %s has %d of %d MiB free, and nodes stop on a full disk: free some space, or enlarge it",
+				n.Name, d.Free>>20, d.Size>>20))
+		}
+	}
+	return lines
 }
 
 // Warnings returns the warnings about the archives of a network, the most urgent first.
@@ -63,11 +95,6 @@ func Warnings(nodes []Node) []Warning {
 
 		if kind, text := checkBlocks(n, nodes); text != "" {
 			warnings = append(warnings, Warning{n.Name, kind, n.Name + ": " + text})
-		}
-		if s := n.Status; s != nil && isLowOnSpace(s.Disk) {
-			warnings = append(warnings, Warning{n.Name, LowSpace, fmt.Sprintf(
-				"%s: the archive has %d of %d MiB free, and never prunes: free some space or raise its storage.size",
-				n.Name, s.Disk.Free>>20, s.Disk.Size>>20)})
 		}
 	}
 
@@ -117,7 +144,7 @@ func (n Node) keepsForNow(height uint64) bool {
 	}
 
 	window := s.KeepBlocks
-	if s.EarliestHeight > 1 { // its volume may hold fewer blocks
+	if s.EarliestHeight > 1 { // storage.maxBytes may hold fewer blocks
 		stored := s.Height + 1 - s.EarliestHeight
 		window = min(cmp.Or(window, stored), stored)
 	}

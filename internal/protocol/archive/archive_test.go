@@ -90,23 +90,37 @@ func TestWarningsAboutSpace(t *testing.T) {
 		"2 GiB of a large volume": {archiveWith(1, 9), message.Disk{Size: 100 * gib, Free: 2 * gib}, false},
 		"less than 2 GiB":         {archiveWith(1, 9), message.Disk{Size: 100 * gib, Free: 2*gib - 1}, true},
 		"an unknown volume":       {archiveWith(1, 9), message.Disk{}, false},
-		"a node that can prune":   {peerWith(1, 9, 5), message.Disk{Size: 300 * mib}, false},
+
+		"a pruning node with a sixth":    {peerWith(1, 9, 5), message.Disk{Size: 300 * mib, Free: 50 * mib}, false},
+		"it has less":                    {peerWith(1, 9, 5), message.Disk{Size: 300 * mib, Free: 50*mib - 1}, true},
+		"it has 1 GiB of a large volume": {peerWith(1, 9, 5), message.Disk{Size: 100 * gib, Free: gib}, false},
+		"it has less than 1 GiB":         {peerWith(1, 9, 5), message.Disk{Size: 100 * gib, Free: gib - 1}, true},
 	} {
 		c.node.Status.Disk = c.disk
-		got := archive.Warnings([]archive.Node{c.node})
+		got := archive.LowOnSpace([]archive.Node{stopped(9), c.node})
 
-		if warns := len(got) > 0; warns != c.warns || (warns && got[0].Kind != archive.LowSpace) {
+		if warns := len(got) > 0; warns != c.warns {
 			t.Errorf("%s: got %v", name, got)
 		}
 	}
 }
 
-func TestMostUrgentWarningIsFirst(t *testing.T) {
-	short := archiveWith(60, 99)
-	short.Status.Disk = message.Disk{Size: 300 << 20, Free: 7 << 20}
+func TestOneWarningForEachDisk(t *testing.T) {
+	var nodes []archive.Node
+	for _, disk := range []message.Disk{{Size: 900, Free: 10}, {Size: 900, Free: 11}, {Size: 600, Free: 10}, {Size: 300, Free: 200}} {
+		n := archiveWith(1, 9)
+		n.Status.Disk = disk
+		nodes = append(nodes, n)
+	}
 
-	got := archive.Warnings([]archive.Node{short, stopped(10), peerWith(150, 900, 750), peerWith(50, 900, 850)})
-	want := []string{"lacks blocks 11 to 49", "lacks blocks 100 to 900", "has 7 of 300 MiB free"}
+	if got := archive.DiskWarnings(nodes); len(got) != 2 {
+		t.Errorf("two disks run short, and the warnings are %q", got)
+	}
+}
+
+func TestMostUrgentWarningIsFirst(t *testing.T) {
+	got := archive.Warnings([]archive.Node{archiveWith(60, 99), stopped(10), peerWith(150, 900, 750), peerWith(50, 900, 850)})
+	want := []string{"lacks blocks 11 to 49", "lacks blocks 100 to 900"}
 
 	if !slices.EqualFunc(got, want, func(w archive.Warning, text string) bool { return strings.Contains(w.Message, text) }) {
 		t.Errorf("got %v, want %q", got, want)
