@@ -137,7 +137,8 @@ func (n *Network) Transitions() map[string][]testrun.Transition {
 }
 
 // WaitReady waits until all nodes that are not stopped have caught up, and a quorum votes. It fails if such a node
-// exits, when ctx ends, and after three minutes. It does not wait for an archive whose next block all nodes have pruned.
+// exits, when ctx ends, and after three minutes in which no node catches up. It does not wait for an archive whose next
+// block all nodes have pruned.
 func (n *Network) WaitReady(ctx context.Context) error {
 	if n.supervisor.State().IsClosed {
 		return supervisor.ErrClosed

@@ -15,8 +15,7 @@ import (
 
 // nodes is the part of a network that belongs to no test.
 type nodes struct {
-	timeout        time.Duration // of waits
-	commandTimeout time.Duration
+	timeout time.Duration // of waits
 
 	posnet  commandLine
 	process *process // nil if the tests have attached to the network
@@ -36,7 +35,7 @@ func startNodes(with []Option, log reporter) (*nodes, error) {
 
 	n := &nodes{
 		posnet:  commandLine{program: o.program, reported: new(sync.Map)},
-		timeout: o.timeout, commandTimeout: max(o.timeout, minCommandTimeout),
+		timeout: o.timeout,
 	}
 	if o.attach && os.Getenv("POSNET_URLS") != "" {
 		err = n.attach(log)

@@ -47,9 +47,6 @@ func Attach() Option { return func(o *options) { o.attach = true } }
 
 const defaultTimeout = time.Minute
 
-// minCommandTimeout ends a command only if posnet up hangs. The program limits its own waits to less.
-const minCommandTimeout = 10 * time.Minute
-
 // Timeout limits WaitHeight and WaitEvent. The default is one minute.
 func Timeout(limit time.Duration) Option { return func(o *options) { o.timeout = limit } }
 

@@ -172,10 +172,6 @@ func (n *Network) run(ctx context.Context, args ...string) output {
 	out, err := n.nodes.posnet.run(ctx, n.t, args...)
 
 	switch cause := context.Cause(ctx); {
-	case errors.Is(cause, context.DeadlineExceeded):
-		if err != nil {
-			n.t.Fatalf("posnettest: no result within %v: %v", n.nodes.commandTimeout, err)
-		}
 	case cause != nil:
 		n.t.Fatalf("posnettest: posnet %s has ended: %v", args[0], cause)
 	case err != nil:
@@ -217,9 +213,6 @@ func (n *Network) change(args ...string) output {
 
 	ctx, finish := n.begin()
 	defer finish()
-
-	ctx, cancel := context.WithTimeout(ctx, n.nodes.commandTimeout)
-	defer cancel()
 
 	n.checkCommand(args...)
 	return n.run(ctx, args...)

@@ -279,7 +279,7 @@ type ValidatorStatus struct {
 	Online bool `json:"online"`
 
 	// starting is true from the time that a change stops or creates the node's pod until the new pod votes and is ready.
-	// An error ends it, and so do ten minutes. Meanwhile the network is Progressing.
+	// An error ends it, and so do ten minutes in which the node replays no block. Meanwhile the network is Progressing.
 	// +optional
 	Starting bool `json:"starting,omitempty"`
 

@@ -9,14 +9,20 @@ const propagationTimeout = 15 * time.Second
 // NodeHistory remembers previous states of one node. The zero value is ready for use.
 type NodeHistory struct {
 	workingSince   time.Time
+	advancedAt     time.Time
 	height         uint64 // last reported
 	claimedHeight  uint64 // reported at claimedAt
 	claimedAt      time.Time
 	previousHeight uint64 // reported at least propagationTimeout before claimedAt
 }
 
-// Record adds a state, and sets its fields WorkingSince and ClaimedHeight.
+// Record adds a state, and sets its fields WorkingSince, ClaimedHeight and AdvancedAt.
 func (h *NodeHistory) Record(n *Node, now time.Time) {
+	if n.Status != nil && !n.Status.Ready && n.Status.Height > h.height {
+		h.advancedAt = now
+	}
+	n.AdvancedAt = h.advancedAt
+
 	if n.Status == nil {
 		h.workingSince = time.Time{}
 		n.WorkingSince, n.ClaimedHeight = time.Time{}, 0

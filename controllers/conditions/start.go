@@ -10,7 +10,8 @@ import (
 )
 
 // StartTimeout is how long the start of a pod counts as progress. Then its node is reported like any other that is down.
-// It is the default progress deadline of a Deployment, which leaves time to pull an image, attach a volume and catch up.
+// It is the default progress deadline of a Deployment, which leaves time to pull an image, attach a volume and connect.
+// It begins again with each block that the node replays.
 const StartTimeout = 10 * time.Minute
 
 // Start is what a cluster shows about the start of a node.
@@ -57,7 +58,7 @@ func (e *evaluation) hasStarted(n *Node, standing liveness.Standing) bool {
 // mayStart reports whether waiting can be expected to bring a node up.
 func (e *evaluation) mayStart(n *Node, standing liveness.Standing) bool {
 	isStopped := e.Hibernated || n.Start.IsStopped
-	isOverdue := n.Start.Duration >= StartTimeout
+	isOverdue := n.Start.Duration >= StartTimeout && e.Time.Sub(n.AdvancedAt) >= StartTimeout
 	hasPodError := n.Start.HasFailed || n.isUnreachable()
 
 	// While a node catches up, its peers see it as behind, and it may suspend its votes. Neither is an error.

@@ -19,6 +19,18 @@ func TestStartIsProgress(t *testing.T) {
 	unreachableFor := func(d time.Duration) func(*observation, *node) {
 		return func(_ *observation, n *node) { n.Status, n.ReadyFor, n.PollError = nil, d, "timeout" }
 	}
+	// replays polls a node that has been starting for an hour twice, some time ago.
+	replays := func(blocks uint64, ago time.Duration) func(*observation, *node) {
+		return func(o *observation, n *node) {
+			n.Status.Ready = false
+			n.Start.Duration = time.Hour
+
+			var history conditions.NodeHistory
+			history.Record(n, o.Time.Add(-time.Hour))
+			n.Status.Height += blocks
+			history.Record(n, o.Time.Add(-ago))
+		}
+	}
 	accuse := func(reason message.AbsenceReason) func(*observation, *node) {
 		return func(o *observation, n *node) {
 			for _, peer := range o.Nodes[1:] {
@@ -48,6 +60,10 @@ func TestStartIsProgress(t *testing.T) {
 		"volume full": {func(_ *observation, n *node) { n.Status.VolumeFull = true }, false},
 		"stopped":     {func(_ *observation, n *node) { n.Status, n.Start.IsStopped = nil, true }, false},
 		"suspended":   {func(o *observation, n *node) { n.Status, o.Hibernated = nil, true }, false},
+
+		"a long replay":  {replays(1, conditions.StartTimeout-1), true},
+		"a stuck replay": {replays(1, conditions.StartTimeout), false},
+		"no replay":      {replays(0, 0), false},
 
 		"cut off by a fault":         {func(o *observation, n *node) { n.IsIsolated, o.MayHaveFaults = true, true }, false},
 		"no response during a fault": {func(o *observation, n *node) { n.Status, o.MayHaveFaults = nil, true }, true},

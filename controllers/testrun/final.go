@@ -189,7 +189,9 @@ func (f finalCheck) awaitTerm(s *v1alpha1.TestStepStatus) outcome {
 	if c == nil || end <= seen.Height {
 		return outcome{}
 	}
-	seen.TermTime = seen.BlockTime.DeepCopy()
+	if seen.TermTime == nil || seen.TermTime.Before(&seen.BlockTime) {
+		seen.TermTime = seen.BlockTime.DeepCopy()
+	}
 
 	blocks := s.Height - s.FromHeight
 	elapsed := seen.BlockTime.Sub(s.StartTime.Time).Seconds()
@@ -198,14 +200,6 @@ func (f finalCheck) awaitTerm(s *v1alpha1.TestStepStatus) outcome {
 			what, end, maxTermWait))
 	}
 	return outcome{}
-}
-
-// waitedSince returns how long the final check has waited, except for a term or a command.
-func (f finalCheck) waitedSince(start time.Time) time.Duration {
-	if t := f.status.Network.TermTime; t != nil && t.After(start) {
-		start = t.Time
-	}
-	return f.Time.Sub(start)
 }
 
 // describePenalties names the jailed and banned validators; empty: there are none.

@@ -181,7 +181,8 @@ func (j *judge) decide() outcome {
 
 	switch open := j.findOpenCheck(); {
 	case open != nil && j.isOver():
-		return faultWatch{j.view}.awaitEffect(open, j.span.Duration.Duration-j.limit())
+		overtime := min(j.span.Duration.Duration-j.limit(), j.waitedSince(j.span.StartTime.Time))
+		return faultWatch{j.view}.awaitEffect(open, overtime)
 	case open != nil, !always.isTrue, j.current.until == nil && !j.isOver():
 		return outcome{}
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/networktests/testfault"
+	"github.com/posnet/posnet/internal/protocol/catchup"
 )
 
 // Values of TestedNode.Step. All but the first are for nodes that do not respond.
@@ -29,6 +30,9 @@ func (t nodeTable) update() {
 	names := topology.ValidatorNames(&t.Network.Spec)
 	for _, name := range names {
 		t.row(name)
+	}
+	if len(t.status.Steps) > 0 {
+		t.observeCatchUp()
 	}
 	for _, v := range t.Network.Status.ValidatorStatuses {
 		n := t.row(v.Name)
@@ -64,6 +68,24 @@ func (t nodeTable) update() {
 		default:
 			n.Step = stateUnreachable
 		}
+	}
+}
+
+// observeCatchUp restarts the test's own time limits if a node has replayed blocks since the table was
+// updated. Only the blocks from before the step count, so that a node which is slower than the chain still fails.
+func (t nodeTable) observeCatchUp() {
+	_, s := t.step()
+	isCatchingUp := func(v v1alpha1.ValidatorStatus) bool {
+		_, responds := t.Nodes[v.Name]
+		return responds && catchup.IsProgress(uint64(t.row(v.Name).Height), uint64(v.Height), uint64(s.FromHeight))
+	}
+	if !slices.ContainsFunc(t.Network.Status.ValidatorStatuses, isCatchingUp) {
+		return
+	}
+
+	t.status.Network.TermTime = t.now()
+	if s.StartTime == nil {
+		s.ConfirmTime = *t.now()
 	}
 }
 

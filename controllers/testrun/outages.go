@@ -75,7 +75,7 @@ func (g outageGuard) await() string {
 	_, s := g.step()
 	s.ConfirmTime = *g.now()
 	for _, name := range seen.Returning {
-		if !g.hasReturned(name) && g.Time.Sub(s.RequestTime.Time) < g.restartTimeout() {
+		if !g.hasReturned(name) && g.waitedSince(s.RequestTime.Time) < g.restartTimeout() {
 			return name + " has not returned from the previous step"
 		}
 	}

@@ -133,6 +133,14 @@ func (v *view) orderedEquivocators() []string {
 	return slices.Compact(names)
 }
 
+// waitedSince returns how long the test has waited since a start, or since the last progress of a replay, a term or a command.
+func (v *view) waitedSince(start time.Time) time.Duration {
+	if t := v.status.Network.TermTime; t != nil && t.After(start) {
+		start = t.Time
+	}
+	return v.Time.Sub(start)
+}
+
 // restartTimeout limits the wait for restarted nodes. Pods may need a volume and an image first.
 func (v *view) restartTimeout() time.Duration {
 	if v.Disposable {

@@ -24,7 +24,7 @@ func serveCall(operation func(*http.Request) (any, error)) http.HandlerFunc {
 
 // call is the client of serveCall.
 func (n *Network) call(ctx context.Context, path string, args url.Values, result any) error {
-	status, body, err := n.request(ctx, http.MethodPost, path+"?"+args.Encode(), changeTimeout)
+	status, body, err := n.request(ctx, http.MethodPost, path+"?"+args.Encode())
 
 	switch {
 	case err != nil:

@@ -22,8 +22,6 @@ import (
 const (
 	// infoTimeout limits the time to find out whether a network runs. It takes milliseconds.
 	infoTimeout = 5 * time.Second
-	// changeTimeout of a request. It exceeds the time for which a network waits for its validators.
-	changeTimeout = 5 * time.Minute
 	// maxFileBytes limits the size of an endpoint's file, which has about 100 bytes.
 	maxFileBytes = 4 << 10
 	// maxResponseBytes limits a response. The nodes of the largest network need 20 KiB.
@@ -174,7 +172,10 @@ func isSilent(dir, name string) bool {
 
 // Refresh updates Info.
 func (n *Network) Refresh(ctx context.Context) error {
-	status, body, err := n.request(ctx, http.MethodGet, "/info", infoTimeout)
+	ctx, cancel := context.WithTimeout(ctx, infoTimeout)
+	defer cancel()
+
+	status, body, err := n.request(ctx, http.MethodGet, "/info")
 	if err != nil || status == http.StatusNoContent {
 		return err
 	}
@@ -213,8 +214,9 @@ func (n *Network) Reset(ctx context.Context, snapshotFile string) error {
 
 var errUnsupported = errors.New("the posnet that runs it does not support this command: stop it with Ctrl-C")
 
+// change has no time limit, because a node may have to replay a long chain. The network limits its own waits.
 func (n *Network) change(ctx context.Context, path string) error {
-	status, body, err := n.request(ctx, http.MethodPost, path, changeTimeout)
+	status, body, err := n.request(ctx, http.MethodPost, path)
 	switch {
 	case err != nil || status == http.StatusNoContent:
 		return err
@@ -225,10 +227,7 @@ func (n *Network) change(ctx context.Context, path string) error {
 	return errors.New(strings.TrimSpace(string(body)))
 }
 
-func (n *Network) request(ctx context.Context, method, path string, timeout time.Duration) (int, []byte, error) {
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-
+func (n *Network) request(ctx context.Context, method, path string) (int, []byte, error) {
 	response, err := n.send(ctx, method, path)
 	if err != nil {
 		return 0, nil, err

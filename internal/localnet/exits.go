@@ -14,7 +14,10 @@ func (f ExitsFunc) serve(*http.Request) (any, error) { return f(), nil }
 
 // Exits returns the result of the network's ExitsFunc. A network of release 0.7.0 or older reports none.
 func (n *Network) Exits(ctx context.Context) (reasons map[string]string, err error) {
-	status, body, err := n.request(ctx, http.MethodGet, "/exits", infoTimeout)
+	ctx, cancel := context.WithTimeout(ctx, infoTimeout)
+	defer cancel()
+
+	status, body, err := n.request(ctx, http.MethodGet, "/exits")
 	if err != nil || status != http.StatusOK {
 		return nil, err
 	}

@@ -47,16 +47,6 @@ def test_warnings_fail_no_test(pytester):
     result.stdout.no_fnmatch_line("*that of the checkpoint*")
 
 
-@pytest.mark.filterwarnings("ignore:the chain is halted")
-def test_a_wait_ends_with_the_message_of_the_command(start_network, program):
-    network = start_network(sample="single", program=program)
-    network.stop("alice")
-    network._timeout = 3  # the start gets longer
-
-    with pytest.raises(PosnetError, match=r"(?s)timeout of 3 s.*waiting for"):
-        network.set("builder: {when: manual}")
-
-
 @pytest.mark.filterwarnings("ignore:.*bob is a new validator")
 def test_the_nodes_follow_the_spec(start_network):
     network = start_network(sample="single")

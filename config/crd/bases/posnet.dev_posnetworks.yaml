@@ -4359,8 +4359,8 @@ spec:
                     starting:
                       description: starting is true from the time that a change stops
                         or creates the node's pod until the new pod votes and is ready.
-                        An error ends it, and so do ten minutes. Meanwhile the network
-                        is Progressing.
+                        An error ends it, and so do ten minutes in which the node
+                        replays no block. Meanwhile the network is Progressing.
                       type: boolean
                     version:
                       description: version of the node's program, as the node last

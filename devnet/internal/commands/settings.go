@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/devnet/watch"
 	"github.com/posnet/posnet/internal/basics/pause"
 	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/protocol/catchup"
 )
 
 // progressInterval is how often posnet set looks at the progress of its change.
@@ -144,14 +145,22 @@ func (s settingsChange) describeWait(ctx context.Context, now supervisor.State) 
 	return fmt.Sprintf("%s: no node is running, so start %s", now.Progress, now.Nodes[0].Name), needsStart
 }
 
+// heightInterval is how often a change looks for nodes that catch up. Most changes end before the first look.
+const heightInterval = 5 * time.Second
+
 // await waits until the network is as in its manifest, and the nodes that were restarted for that are ready. It also
 // waits for blocks and for stopped validators, because another command may be about to supply them.
 func (s settingsChange) await(ctx context.Context) error {
-	deadline := time.Now().Add(supervisor.ReadyTimeout)
+	deadline := catchup.NewDeadline(supervisor.ReadyTimeout, time.Now())
 	couldContinueAt := time.Now()
+	polledAt := time.Now()
 
 	for now := s.network.State(); now.Progress != ""; now = s.network.State() {
 		s.show(now.Progress)
+		if time.Since(polledAt) >= heightInterval {
+			deadline.Observe(s.nodes.poll(ctx, now.Network).Heights(), time.Now())
+			polledAt = time.Now()
+		}
 
 		progress, needsStart := s.describeWait(ctx, now)
 		if !needsStart {
@@ -163,7 +172,7 @@ func (s settingsChange) await(ctx context.Context) error {
 			return fmt.Errorf("the change has waited %v for a stopped validator, and stays pending: %s", startTimeout, progress)
 		case now.IsBlocked:
 			return fmt.Errorf("the change is blocked, and stays pending: %s", now.Progress)
-		case time.Now().After(deadline):
+		case deadline.IsOver(time.Now()):
 			return fmt.Errorf("the change is not complete after %v, and continues: %s", supervisor.ReadyTimeout, now.Progress)
 		case !pause.For(ctx, progressInterval):
 			return supervisor.ErrClosed

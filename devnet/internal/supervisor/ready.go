@@ -7,10 +7,11 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/devnet/internal/readiness"
+	"github.com/posnet/posnet/internal/protocol/catchup"
 )
 
 // ReadyTimeout limits the wait for nodes that start. Four need less than a second, but 100 on two cores can
-// need a minute.
+// need a minute. It begins again while a node catches up.
 const ReadyTimeout = 3 * time.Minute
 
 // PollInterval is the time between two polls of nodes that start. It keeps the rate of requests constant.
@@ -24,7 +25,7 @@ func (s *Supervisor) Await(ctx context.Context, w *readiness.Wait, timeout time.
 	poller := newStatePoller()
 	defer poller.Close()
 
-	deadline := time.After(timeout)
+	deadline := catchup.NewDeadline(timeout, time.Now())
 
 	for {
 		targets := s.State()
@@ -44,12 +45,15 @@ func (s *Supervisor) Await(ctx context.Context, w *readiness.Wait, timeout time.
 		}
 		report(reason)
 
+		deadline.Observe(polled.Heights(), time.Now())
+		if ctx.Err() == nil && deadline.IsOver(time.Now()) {
+			return fmt.Errorf("%s is not ready after %v: %w%s: see %s",
+				cmp.Or(w.Name(), s.Name), timeout, reason, s.ProgramNote(), s.Journal.InDir("logs", s.Name))
+		}
+
 		select {
 		case <-ctx.Done():
 			return ErrClosed
-		case <-deadline:
-			return fmt.Errorf("%s is not ready after %v: %w%s: see %s",
-				cmp.Or(w.Name(), s.Name), timeout, reason, s.ProgramNote(), s.Journal.InDir("logs", s.Name))
 		case <-time.After(PollInterval(len(targets.Nodes))):
 		}
 	}

@@ -67,7 +67,8 @@ within two minutes.`,
 	f.AddFlags(cmd)
 	test.RejectPortFlags(cmd)
 	cmd.Flags().DurationVar(&f.timeout, "timeout", 0,
-		"time to wait for all verdicts (default the steps' durations, plus 5m per step, 20m per test and --command-timeout)")
+		"time to wait for all verdicts; it begins again while a node catches up "+
+			"(default the steps' durations, plus 5m per step, 20m per test and --command-timeout)")
 	return cmd
 }
 
@@ -197,7 +198,7 @@ func defaultTimeout(runs []*testreport.Run) time.Duration {
 }
 
 func withVerdictTimeout(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
-	return context.WithTimeoutCause(ctx, limit, fmt.Errorf("no verdict within %v (--timeout)", limit))
+	return withCatchUpTimeout(ctx, limit, fmt.Errorf("no verdict within %v (--timeout)", limit))
 }
 
 // awaitVerdict updates a test until it has finished.
@@ -208,6 +209,8 @@ func (c *cluster) awaitVerdict(ctx context.Context, t *v1alpha1.PosTest, onUpdat
 		if err := c.get(ctx, &current, testResource, t.Name); err != nil {
 			return "", err
 		}
+
+		observeHeights(ctx, heightsInTest(&current))
 
 		isFinished, err := checkTest(t, &current, time.Since(start))
 		if !errors.Is(err, errTestReplaced) {

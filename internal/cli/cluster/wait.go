@@ -27,7 +27,7 @@ restarts one after another, so that a quorum remains online.`,
 		Example: "  kubectl posnet restart quickstart",
 		Args:    usage.Args("[NETWORK]"),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			ctx, cancel := context.WithTimeout(cmd.Context(), timeout)
+			ctx, cancel := withCatchUpTimeout(cmd.Context(), timeout, context.DeadlineExceeded)
 			defer cancel()
 			if err := c.checkRestartable(ctx); err != nil {
 				return err
@@ -46,7 +46,7 @@ restarts one after another, so that a quorum remains online.`,
 			return err
 		},
 	}
-	cmd.Flags().DurationVar(&timeout, "timeout", 10*time.Minute, "time to wait for the validators")
+	cmd.Flags().DurationVar(&timeout, "timeout", 10*time.Minute, "time to wait for the validators; it begins again while a node catches up")
 	return cmd
 }
 
@@ -98,7 +98,7 @@ func poll(ctx context.Context, progress func(string), check func() (state string
 			progress(state)
 		}
 	}
-	return usage.Unknown(fmt.Errorf("the cluster continues, %s: %w", last, ctx.Err()))
+	return usage.Unknown(fmt.Errorf("the cluster continues, %s: %w", last, context.Cause(ctx)))
 }
 
 func (c *cluster) awaitReady(ctx context.Context, progress func(string)) error {

@@ -1113,7 +1113,7 @@ export interface Status {
      * this one. The node waits for them, because a state sync would delete its own blocks. */
     missingTo?: number;
   };
-  /** KeepBlocks is the number of blocks that the node keeps while it has space. It is absent for an archive. */
+  /** KeepBlocks is the number of blocks that the node keeps. It is absent if the node keeps all. */
   keepBlocks?: number;
   /** Reverts is how often the network went back to a checkpoint. If it has grown, earlier blocks and records may be gone. */
   reverts?: number;

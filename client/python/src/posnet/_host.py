@@ -91,15 +91,15 @@ class CommandHost:
 
         return Presence(None)
 
-    def run(self, args: Sequence[str], origin: Origin | None, timeout: float | None) -> CompletedProcess[str]:
-        """Interrupts the command at the end of the origin, and after `timeout` seconds."""
+    def run(self, args: Sequence[str], origin: Origin | None) -> CompletedProcess[str]:
+        """Interrupts the command at the end of the origin."""
         query = urlencode([("arg", arg) for arg in args])
 
         try:
             with self._send(f"POST /run?{query}") as connection:
                 if origin:
                     origin.on_end(lambda: _interrupt(connection))
-                result = _receive(connection, timeout)
+                result = _receive(connection, None)
         except (OSError, ValueError) as error:
             return CompletedProcess(args, 1, "", f"the network does not respond: {error}")
 

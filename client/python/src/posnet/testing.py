@@ -45,9 +45,6 @@ _open_networks: list[Network] = []
 # While prepared_network is set up, the pytest plugin learns of each attached network before it is changed.
 _on_attach: list[Callable[[Network], None]] = []
 
-# Seconds. It ends a command only if posnet up hangs, because the program limits its own waits to less.
-_MIN_COMMAND_TIMEOUT = 600
-
 
 @dataclass(frozen=True)
 class Checkpoint:
@@ -97,7 +94,6 @@ class Network:
 
         self.is_attached = bool(attach and os.environ.get("POSNET_URLS"))
         self.is_closed = False
-        self._timeout = max(timeout, _MIN_COMMAND_TIMEOUT)
         self._was_set = False  # so a revert or a reset can change the list of nodes
 
         # For the pytest plugin.
@@ -327,7 +323,7 @@ class Network:
 
         with origin.writing():
             self._changes += 1
-            output = self._run(*args, origin=origin, timeout=self._timeout)
+            output = self._run(*args, origin=origin)
 
         origin.check()
         return output
@@ -339,11 +335,11 @@ class Network:
         with Origin(self._node).writing():
             return self._run(*args, warns=warns)
 
-    def _run(self, *args: str, origin: Origin | None = None, timeout: float | None = None, warns: bool = True) -> str:
+    def _run(self, *args: str, origin: Origin | None = None, warns: bool = True) -> str:
         if self.is_closed:
             raise ValueError(f"cannot run {args[0]}: the network is closed")
 
-        return self._program.run(*args, origin=origin, timeout=timeout, warns=warns)
+        return self._program.run(*args, origin=origin, warns=warns)
 
     def close(self) -> None:
         """Stops the network and deletes its files, unless it is attached or another process has started it."""
