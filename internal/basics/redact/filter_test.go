@@ -21,6 +21,7 @@ func TestNoSpellingHasPassword(t *testing.T) {
 		"http://user:%s@host:9000/ws", "user:%s@host", "ws://:%s@[::1]", "--url=http://u:%s@host", "-fuser:%s@host",
 		"http://one,http://user:%s@two,http://three", "http:/user:%s@host", "http://one/a@b,user:%s@two", "https://user:%s@host/repo@v2",
 		"http://john.doe:%s@host", "a.py::test[user:%s@host]", "a.py::test[http://user:%s@host]", "user:%s@host,a.py::test[bob@example.org]",
+		"docker://bot:%s@registry/app@sha256:00", "bot:%s@registry/app:v1@sha256:00", "https://user:%s@host/@scope/name@1.0",
 	}
 	messages := map[string]func(string) string{
 		"as it is":     func(v string) string { return v },
@@ -58,6 +59,10 @@ func TestOnlyPasswordsAreHidden(t *testing.T) {
 		{arg: "http://me:posnet@host", text: "http://me:posnet@host: run posnet up", want: "http://me:xxxxx@host: run posnet up"},
 		{arg: "https://abc@host", text: "https://abc@host abc", want: "https://xxxxx@host abc"},
 		{arg: "https://Ab+/c=@host", text: "https://Ab+/c=@host", want: "https://xxxxx@host"},
+		{arg: "git+https://abc@host/repo@v2", text: "https://abc@host/repo", want: "https://xxxxx@host/repo"},
+		{arg: "https://me:abc@host/repo@v2", text: "abc@host/repo", want: "xxxxx@host/repo"},
+		{arg: "oci://abc@host/app@sha256:00", text: "oci://abc@host/app@sha256:00", want: "oci://xxxxx@host/app@sha256:00"},
+		{arg: "https://Ab+/c=@host/repo@v2", text: "https://Ab+/c=@host", want: "https://xxxxx@host"},
 		{arg: "a.py::test[me:abc@host]", text: "a.py::test[me:abc@host] a.py::test_b", want: "a.py::test[me:xxxxx@host] a.py::test_b"},
 		{arg: "host/?a=1&token=abc", text: "host/?a=1&token=abc", want: "host/?a=1&token=xxxxx"},
 		{arg: "curl http://a:9000 http://me:abc@b", text: "http://a:9000 me:abc@b", want: "http://a:9000 me:xxxxx@b"},
@@ -73,6 +78,7 @@ func TestOnlyPasswordsAreHidden(t *testing.T) {
 		"label:bob@example.org", "bob@example.org", "--image=registry:5000/posnet:v1@sha256:00", `{"op":"a","data":"b@c"}`,
 		"template: {annotations: {owner: bob@example.org}}", "http://host:9000/ws", "http://me:@host", "@", "",
 		"http://localhost:3000/@vite/client", "http://localhost:3000/users/bob@example.org", "https://127.0.0.1:8443/@scope/name@1.0",
+		"oci://host/app@v1@sha256:00", "http://localhost:3000/@scope/name@1.0",
 		"git+https://host/repo@v2", "file:///home/bob@corp/app", `C:\app\node_modules\@scope\cli.js`, `--config=C:\bob@corp\a.ini`,
 		"tests/test_shop.py::test_mail[bob@example.org]", "a.py::Shop::test_邮件[to bob@example.org]", "a.py::test --to bob@example.org",
 	} {
