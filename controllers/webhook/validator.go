@@ -182,8 +182,27 @@ func (v networkValidator) drainWarnings(spec *v1alpha1.PosNetworkSpec) admission
 // testValidator is the admission.Validator of tests.
 type testValidator struct{}
 
-// ValidateCreate rejects a test with an invalid spec.
+// ValidateCreate rejects a test that has an invalid spec, or is a test hook of Helm.
 func (testValidator) ValidateCreate(_ context.Context, o object) (admission.Warnings, error) {
+	return nil, rejection(o, slices.Concat(testSpecErrors(o), helmHookErrors(o)))
+}
+
+// ValidateUpdate judges only what an update changes, so that the operator can annotate each stored test.
+func (testValidator) ValidateUpdate(_ context.Context, old, updated object) (admission.Warnings, error) {
+	errs := newErrors(helmHookErrors(old), helmHookErrors(updated))
+	if old.GetGeneration() != updated.GetGeneration() {
+		errs = append(errs, testSpecErrors(updated)...)
+	}
+
+	return nil, rejection(updated, errs)
+}
+
+// ValidateDelete accepts every deletion.
+func (testValidator) ValidateDelete(context.Context, object) (admission.Warnings, error) {
+	return nil, nil
+}
+
+func testSpecErrors(o object) field.ErrorList {
 	t, errs := stored.Decode[v1alpha1.PosTest](o)
 	if len(errs) == 0 {
 		errs = speclimits.CheckTest(&t.Spec)
@@ -192,22 +211,5 @@ func (testValidator) ValidateCreate(_ context.Context, o object) (admission.Warn
 		_, errs = testrun.New(t)
 	}
 
-	return helmWarnings(o), rejection(o, errs)
-}
-
-// ValidateUpdate accepts every update that does not change the spec.
-func (v testValidator) ValidateUpdate(ctx context.Context, old, updated object) (admission.Warnings, error) {
-	switch {
-	case old.GetGeneration() != updated.GetGeneration():
-		return v.ValidateCreate(ctx, updated)
-	case isHelmTestHook(old): // the operator annotates a test, and would log the warning
-		return nil, nil
-	}
-
-	return helmWarnings(updated), nil
-}
-
-// ValidateDelete accepts every deletion.
-func (testValidator) ValidateDelete(context.Context, object) (admission.Warnings, error) {
-	return nil, nil
+	return errs
 }

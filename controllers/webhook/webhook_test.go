@@ -376,34 +376,31 @@ func (r *testServer) newWarnedClient() (client.Client, *strings.Builder) {
 	return c, warnings
 }
 
-func TestHelmTestHookWarns(t *testing.T) {
+func TestHelmTestHookIsRejected(t *testing.T) {
 	t.Parallel()
 	r := startTestServer(t)
 	r.awaitReady()
-	c, warnings := r.newWarnedClient()
 
 	for hooks, isTestHook := range map[string]bool{
 		"test": true, "test-success": true, "post-install, Test": true, "post-install": false, "": false,
 	} {
 		check := func(action string, err error) {
-			if hasWarning := warnings.Len() > 0; err != nil || hasWarning != isTestHook {
-				t.Errorf("%s with the hooks %q has the warnings %q and the error %v", action, hooks, warnings, err)
+			if apierrors.IsInvalid(err) != isTestHook || (err != nil) != isTestHook {
+				t.Errorf("%s with the hooks %q has the error %v", action, hooks, err)
 			}
-			warnings.Reset()
 		}
 
-		annotations := map[string]string{"helm.sh/hook": hooks}
-		test := &v1alpha1.PosTest{Spec: v1alpha1.PosTestSpec{Network: "alpha"}}
-		test.ObjectMeta = metav1.ObjectMeta{Namespace: r.namespace, GenerateName: "test-", Annotations: annotations}
-		check("a creation", c.Create(t.Context(), test))
+		plain := &v1alpha1.PosTest{Spec: v1alpha1.PosTestSpec{Network: "alpha"}}
+		plain.ObjectMeta = metav1.ObjectMeta{Namespace: r.namespace, GenerateName: "test-"}
+		hook := plain.DeepCopy()
+		hook.Annotations = map[string]string{"helm.sh/hook": hooks}
+		check("a creation", r.client.Create(t.Context(), hook))
 
-		test.Annotations = nil
-		if err := c.Update(t.Context(), test); err != nil || warnings.Len() > 0 {
-			t.Errorf("the removal of the hooks %q has the warnings %q and the error %v", hooks, warnings, err)
+		if err := r.client.Create(t.Context(), plain); err != nil {
+			t.Fatal(err)
 		}
-
-		test.Annotations = annotations
-		check("an update", c.Update(t.Context(), test))
+		plain.Annotations = map[string]string{"helm.sh/hook": hooks}
+		check("an update", r.client.Update(t.Context(), plain))
 	}
 }
 
