@@ -6,7 +6,7 @@ services:
     entrypoint: [posnet]
     command: [up, -f, /manifests/quickstart.yaml, --host, 0.0.0.0, --allowed-hosts, posnet]
     environment: {POSNET_DIR: /data}
-    ports: ["9000-9003:9000-9003"]
+    ports: ["127.0.0.1:9000-9003:9000-9003"]
     volumes: ["../config/samples:/manifests:ro"]
     tmpfs: ["/data:uid=65532"] # the chain is deleted with the container
     healthcheck:

@@ -19,7 +19,7 @@ import (
 var (
 	dockerRunBlock = regexp.MustCompile("(?s)```sh\n(docker run .*?)```")
 	documentedName = regexp.MustCompile(`posnet/posnet:[0-9]+\.[0-9]+\.[0-9]+`)
-	publishedPorts = regexp.MustCompile(`9000-9003:9000-9003`)
+	publishedPorts = regexp.MustCompile(`127\.0\.0\.1:9000-9003:9000-9003`)
 )
 
 const (
@@ -151,6 +151,10 @@ func runShell(t *testing.T, dir, command string) string {
 // awaitStake waits until the network at an address has blocks and a total stake.
 func awaitStake(t *testing.T, address string, stake uint64) {
 	t.Helper()
+	if !strings.HasPrefix(address, "127.0.0.1:") {
+		t.Fatalf("the API is published on %s, and not only on loopback", address)
+	}
+
 	ctx := withTimeout(t, testTimeout)
 	for last := ""; ; time.Sleep(100 * time.Millisecond) {
 		if ctx.Err() != nil {
