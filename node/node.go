@@ -170,7 +170,7 @@ func (n *Node) openPorts(
 	apiOptions := rpc.Options{
 		Logger: o.Logger, Version: o.Version, Registerer: registry, AllowedHosts: o.Config.AllowedHosts,
 		Guests: guests, Faults: injector, Index: index, NewSubmitter: backend.NewSubmitter,
-		Reverts: o.reverts, LastRevert: o.lastRevert,
+		Reverts: o.reverts, LastRevert: o.lastRevert, IsLoopback: allowedhosts.IsLoopback(listen.API),
 	}
 	// The node derives this name, because a new field in its configuration would restart pinned nodes at an upgrade.
 	// On a laptop, the name is no Service: a search domain or another host of the LAN could resolve it.
@@ -188,7 +188,10 @@ func (n *Node) openPorts(
 		{"console", "listen.console", listen.Console, &n.addresses.Console, console.New(backend, console.Options{Logger: o.Logger, Guests: guests}).Serve},
 		{"metrics", "listen.metrics", listen.Metrics, &n.addresses.Metrics, func(ctx context.Context, l net.Listener) error {
 			probes := monitoring.Probes{Alive: n.engine.Alive, Ready: n.ready}
-			server := monitoring.Server{Probes: probes, Metrics: registry, Logger: o.Logger, Pprof: o.Config.Pprof}
+			server := monitoring.Server{
+				Probes: probes, Metrics: registry, Logger: o.Logger, Pprof: o.Config.Pprof,
+				IsLoopback: allowedhosts.IsLoopback(listen.Metrics), AllowedHosts: o.Config.AllowedHosts,
+			}
 			return server.Serve(ctx, l)
 		}},
 	} {

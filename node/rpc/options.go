@@ -28,6 +28,9 @@ type Options struct {
 	// AllowedHosts are the host names by which web pages may use the API, in addition to IP
 	// addresses and localhost: see docs/api.md.
 	AllowedHosts []string
+	// IsLoopback states that the server is configured for a loopback address. It then serves only the
+	// names of allowedhosts.Admits, also to requests without an origin.
+	IsLoopback bool
 	// ServiceName is the name of the node's Service in a cluster, without a domain. A request to that
 	// name may have the same name as its origin. Outside a cluster, leave it empty.
 	ServiceName string

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/posnet/posnet/internal/protocol/allowedhosts"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -15,11 +16,18 @@ import (
 var serviceDomains = []string{".svc", ".svc.cluster.local", ".svc.cluster.local."}
 
 // checkOrigin rejects requests of web pages that are not allowed to use this node. Browsers send the origin of a page,
-// and some libraries send the address that they dial. Requests without an origin are not restricted.
+// and some libraries send the address that they dial.
 //
 // The Host header must be a name that no website controls, or an allowed host. Otherwise a page could
-// resolve its own host name to the node (DNS rebinding) and would have the same origin.
+// resolve its own host name to the node (DNS rebinding) and would have the same origin. Its GET requests then have no
+// origin at all. Only a node on loopback can refuse those: programs reach any other node by names that it does not know.
 func (s *Server) checkOrigin(r *http.Request) *message.Error {
+	host := (&url.URL{Host: r.Host}).Hostname()
+	isKnownName := allowedhosts.Admits(r.Host, s.options.AllowedHosts) || s.isServiceName(host)
+	if s.options.IsLoopback && !isKnownName {
+		return message.Errorf(message.StatusForbidden, "%s", allowedhosts.Refusal(r.Host))
+	}
+
 	origin := r.Header.Get("Origin")
 	if origin == "" {
 		return nil
@@ -29,7 +37,6 @@ func (s *Server) checkOrigin(r *http.Request) *message.Error {
 	hasHost := err == nil && page.Host != ""
 	isSameOrigin := hasHost && strings.EqualFold(page.Host, r.Host)
 
-	host := (&url.URL{Host: r.Host}).Hostname()
 	if isSameOrigin && s.isServiceName(host) {
 		return nil
 	}

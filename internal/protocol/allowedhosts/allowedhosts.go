@@ -1,4 +1,4 @@
-// Package allowedhosts judges the hosts whose web pages may use the client API.
+// Package allowedhosts judges the names by which clients may address a node, and the hosts whose web pages may use its API.
 package allowedhosts
 
 import "slices"
