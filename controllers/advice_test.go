@@ -2,12 +2,14 @@ package controllers_test
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/control/livefault"
 	testkube "github.com/posnet/posnet/test/kubetest"
@@ -159,7 +161,11 @@ func TestAdviceOfFork(t *testing.T) {
 	r := newPluginEnv(t)
 
 	r.kubelet.AddHost("third", "beta-alice-0", "beta-bob-0", "beta-carol-0", "beta-dave-0")
+	r.edit("alpha", func(spec *v1alpha1.PosNetworkSpec) { spec.API.Service.Type = corev1.ServiceTypeNodePort })
 	r.follow(r.run("fork alpha beta", 0), `To redirect its clients: (.*)`)
+	r.await("beta", "it admits the clients of that port", func(*v1alpha1.PosNetwork) bool {
+		return slices.Contains(r.admittedPorts(podWith("other", nil), r.pods("beta")["alice"]), resources.PortAPI)
+	})
 	service := &corev1.Service{ObjectMeta: r.objectMeta("alpha-api")}
 	r.await("alpha", "its Service leads to beta", func(*v1alpha1.PosNetwork) bool {
 		return r.exists(service) && service.Spec.Selector["posnet.dev/network"] == "beta"

@@ -15,12 +15,23 @@ import (
 // operatorName is the value of resources.LabelName of the operator's pods in each installation.
 const operatorName = "posnet-operator"
 
-// restrictClients applies spec.api.networkPolicyPeers to the NetworkPolicies among the objects of a network or of its
-// load generator. The peers replace each rule that admits all clients, and posnet's own pods keep access to the API.
+// restrictClients narrows the rules that admit all clients, in the NetworkPolicies among the objects of a network or of its
+// load generator. Kubernetes allows what any one policy allows, so such a rule overrides the default-deny policy of a namespace.
+//
+//   - The peers of spec.api.networkPolicyPeers get all ports for clients.
+//   - Without that list, the network's namespace gets them, and the metrics stay open, because Prometheus usually runs elsewhere.
+//   - Without that list, nothing is restricted if the Service is exposed or the operator runs outside the cluster. No selector
+//     can name those clients.
+//
+// posnet's own pods always reach the API.
 func (r *Reconciler) restrictClients(n *v1alpha1.PosNetwork, objects []resources.Object) {
 	peers := n.Spec.API.NetworkPolicyPeers
-	if len(peers) == 0 {
-		return
+	isDefault := len(peers) == 0
+	if isDefault {
+		if hasOutsideClients := n.Spec.API.Service.IsExposed() || r.namespace == ""; hasOutsideClients {
+			return
+		}
+		peers = []networkingv1.NetworkPolicyPeer{{PodSelector: &metav1.LabelSelector{}}}
 	}
 
 	for _, o := range objects {
@@ -29,15 +40,19 @@ func (r *Reconciler) restrictClients(n *v1alpha1.PosNetwork, objects []resources
 			continue
 		}
 
+		added := []networkingv1.NetworkPolicyIngressRule{{From: r.ownClients(n), Ports: tcpPort(resources.PortAPI)}}
 		for i := range policy.Spec.Ingress {
-			if rule := &policy.Spec.Ingress[i]; len(rule.From) == 0 {
-				rule.From = slices.Clone(peers)
+			rule := &policy.Spec.Ingress[i]
+			if len(rule.From) > 0 {
+				continue
+			}
+
+			rule.From = slices.Clone(peers)
+			if isDefault && slices.ContainsFunc(rule.Ports, isMetricsPort) {
+				added = append(added, networkingv1.NetworkPolicyIngressRule{Ports: tcpPort(resources.PortMetrics)})
 			}
 		}
-		policy.Spec.Ingress = append(policy.Spec.Ingress, networkingv1.NetworkPolicyIngressRule{
-			From:  r.ownClients(n),
-			Ports: []networkingv1.NetworkPolicyPort{{Protocol: new(corev1.ProtocolTCP), Port: new(intstr.FromInt(resources.PortAPI))}},
-		})
+		policy.Spec.Ingress = append(policy.Spec.Ingress, added...)
 	}
 }
 
@@ -53,4 +68,12 @@ func (r *Reconciler) ownClients(n *v1alpha1.PosNetwork) []networkingv1.NetworkPo
 		NamespaceSelector: &metav1.LabelSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: r.namespace}},
 		PodSelector:       &metav1.LabelSelector{MatchLabels: map[string]string{resources.LabelName: operatorName}},
 	})
+}
+
+func tcpPort(number int) []networkingv1.NetworkPolicyPort {
+	return []networkingv1.NetworkPolicyPort{{Protocol: new(corev1.ProtocolTCP), Port: new(intstr.FromInt(number))}}
+}
+
+func isMetricsPort(p networkingv1.NetworkPolicyPort) bool {
+	return p.Port.IntValue() == resources.PortMetrics
 }

@@ -78,9 +78,12 @@ func TestNetworkPolicyPeers(t *testing.T) {
 	}
 
 	r.apply("alpha", spec)
-	r.await("alpha", "all clients are admitted", func(*v1alpha1.PosNetwork) bool {
+	r.await("alpha", "the namespace is admitted", func(*v1alpha1.PosNetwork) bool {
 		return slices.Equal(r.admittedPorts(stranger, node), clientPorts)
 	})
+	if got := r.admittedPorts(podWith("other", nil), node); !slices.Equal(got, []int{resources.PortMetrics}) {
+		t.Errorf("by default, another namespace reaches the ports %v", got)
+	}
 }
 
 // No node starts without its policy.

@@ -3,10 +3,12 @@ package controllers_test
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -119,6 +121,11 @@ func TestAccessSamples(t *testing.T) {
 			host := r.get(name).Spec.API.AllowedHosts[0]
 			if !strings.Contains(spec, "name:"+resources.APIName(name)) || !strings.Contains(spec, host) {
 				t.Errorf("%s does not lead from %s to the network: %s", name, host, spec)
+			}
+
+			namesNamespace := func(p networkingv1.NetworkPolicyPeer) bool { return p.NamespaceSelector != nil }
+			if !slices.ContainsFunc(r.get(name).Spec.API.NetworkPolicyPeers, namesNamespace) {
+				t.Errorf("%s does not admit its proxy", name)
 			}
 		}
 	}

@@ -354,13 +354,14 @@ type API struct {
 	// +kubebuilder:validation:MaxLength=24
 	ForwardTo string `json:"forwardTo,omitempty"`
 
-	// networkPolicyPeers restricts which clients can reach the API, the console and the metrics. Write the items
+	// networkPolicyPeers lists the clients that can reach the API, the console and the metrics. Write the items
 	// like "from" in a NetworkPolicy. The operator and the load generators of tests are always admitted. By
-	// default, all clients are. It has no effect on a laptop.
+	// default, the API and the console admit the network's namespace, and the metrics admit all clients. With a
+	// Service of the type NodePort or LoadBalancer, all three do. It has no effect on a laptop.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=32
-	// +kubebuilder:validation:XValidation:rule="size(self) > 0",message="an empty list is ambiguous; list at least one peer, or remove networkPolicyPeers to admit all clients"
+	// +kubebuilder:validation:XValidation:rule="size(self) > 0",message="an empty list is ambiguous; list at least one peer, or remove networkPolicyPeers to get the default"
 	NetworkPolicyPeers []networkingv1.NetworkPolicyPeer `json:"networkPolicyPeers,omitempty"`
 
 	// service configures the Service NAME-api, which exposes the API and the console. It has no effect on a
@@ -408,6 +409,11 @@ type APIService struct {
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=317
 	AppProtocol string `json:"appProtocol,omitempty"`
+}
+
+// IsExposed reports whether the Service accepts clients from outside the cluster.
+func (s APIService) IsExposed() bool {
+	return s.Type == corev1.ServiceTypeNodePort || s.Type == corev1.ServiceTypeLoadBalancer
 }
 
 // Disruption limits the effect of rollouts, stake changes and evictions.

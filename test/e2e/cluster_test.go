@@ -24,6 +24,7 @@ func TestCluster(t *testing.T) {
 	w.run(t, "reset", testReset)
 	w.run(t, "delete", testDelete)
 	w.run(t, "isolation", testNetworkIsolation)
+	w.run(t, "access", testDefaultAccess)
 	w.run(t, "nodeport", testNodePort)
 	w.run(t, "fork", testFork)
 	w.withNamespace(t, "team").run(t, "helm", testHelm)

@@ -96,11 +96,13 @@ spec:
                     minLength: 1
                     type: string
                   networkPolicyPeers:
-                    description: networkPolicyPeers restricts which clients can reach
+                    description: networkPolicyPeers lists the clients that can reach
                       the API, the console and the metrics. Write the items like "from"
                       in a NetworkPolicy. The operator and the load generators of
-                      tests are always admitted. By default, all clients are. It has
-                      no effect on a laptop.
+                      tests are always admitted. By default, the API and the console
+                      admit the network's namespace, and the metrics admit all clients.
+                      With a Service of the type NodePort or LoadBalancer, all three
+                      do. It has no effect on a laptop.
                     items:
                       description: NetworkPolicyPeer describes a peer to allow traffic
                         to/from. Only certain combinations of fields are allowed
@@ -234,7 +236,7 @@ spec:
                     x-kubernetes-list-type: atomic
                     x-kubernetes-validations:
                     - message: an empty list is ambiguous; list at least one peer,
-                        or remove networkPolicyPeers to admit all clients
+                        or remove networkPolicyPeers to get the default
                       rule: size(self) > 0
                   service:
                     description: service configures the Service NAME-api, which exposes

@@ -1,4 +1,4 @@
-# A network behind the default Ingress controller. Replace posnet.example.com, and create the Secret posnet-tls.
+# A network behind the default Ingress controller. Replace posnet.example.com and ingress-nginx, and create the Secret posnet-tls.
 #
 # WARNING: posnet authenticates no client. Everyone who reaches this address can mint tokens from the faucet, spend
 # those of the dev accounts, and fill the volumes with blocks. Expose it only to a network that you trust.
@@ -13,6 +13,9 @@ spec:
     devAccounts: {count: 5}
   api:
     allowedHosts: [posnet.example.com] # browsers can use the API only under the names listed here
+    networkPolicyPeers: # replaces the default, so add the namespace of Prometheus if it scrapes the nodes
+      - podSelector: {} # the network's namespace
+      - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: ingress-nginx}} # that of the Ingress controller
 ---
 apiVersion: networking.k8s.io/v1
 kind: Ingress

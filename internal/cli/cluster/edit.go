@@ -15,12 +15,12 @@ import (
 // specEdit sets one field of a spec.
 type specEdit struct {
 	path  []string // the keys, beginning with "spec"
-	value string
+	value any      // of the types that JSON decodes to
 }
 
 // patch returns the edit as a merge patch.
 func (e specEdit) patch() string {
-	var fields any = e.value
+	fields := e.value
 	for _, key := range slices.Backward(e.path) {
 		fields = map[string]any{key: fields}
 	}

@@ -171,3 +171,11 @@ func findForwarders(networks []v1alpha1.PosNetwork, original string) (names []st
 	}
 	return names
 }
+
+// closesOutsideClients reports whether a fork would refuse clients that the original admits. That original is open only because
+// of its Service, which a fork does not get. A list of peers is copied instead.
+func closesOutsideClients(networks []v1alpha1.PosNetwork, original string) bool {
+	return slices.ContainsFunc(networks, func(n v1alpha1.PosNetwork) bool {
+		return n.Name == original && n.Spec.API.Service.IsExposed() && len(n.Spec.API.NetworkPolicyPeers) == 0
+	})
+}

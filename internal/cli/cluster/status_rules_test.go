@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
@@ -197,6 +198,23 @@ func forwardingNetwork(name, target string) v1alpha1.PosNetwork {
 	n := v1alpha1.PosNetwork{ObjectMeta: metav1.ObjectMeta{Name: name}}
 	n.Spec.API.ForwardTo = target
 	return n
+}
+
+func TestClosesOutsideClients(t *testing.T) {
+	exposed := v1alpha1.API{Service: v1alpha1.APIService{Type: "LoadBalancer"}}
+	restricted := exposed
+	restricted.NetworkPolicyPeers = make([]networkingv1.NetworkPolicyPeer, 1)
+
+	var networks []v1alpha1.PosNetwork
+	for name, api := range map[string]v1alpha1.API{"exposed": exposed, "restricted": restricted, "plain": {}} {
+		networks = append(networks, v1alpha1.PosNetwork{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: v1alpha1.PosNetworkSpec{API: api}})
+	}
+
+	for _, n := range networks {
+		if got := closesOutsideClients(networks, n.Name); got != (n.Name == "exposed") {
+			t.Errorf("for a fork of %s: got %v", n.Name, got)
+		}
+	}
 }
 
 func TestFindForwarders(t *testing.T) {
