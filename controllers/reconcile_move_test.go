@@ -55,13 +55,13 @@ var moveScenarios = []inputScenario{
 		},
 	},
 	{
-		name:  "a move keeps the last copy of a block, unless no node could fetch it",
+		name:  "a move keeps the last copy of a block",
 		start: newHostedCluster,
 		needs: []string{"Validators.OldestBlock", "Validators.Backfill"},
 		run: func(c *memoryCluster) {
-			backfill := &message.Backfill{}
+			oldest := uint64(61)
 			c.editStatus = func(node string, s *message.Status) {
-				s.EarliestHeight, s.Backfill = 61, backfill
+				s.EarliestHeight, s.Backfill = oldest, &message.Backfill{Obstacle: "the obstacle"}
 				if node == "d" {
 					s.EarliestHeight = 21
 				}
@@ -70,14 +70,16 @@ var moveScenarios = []inputScenario{
 			c.drainD()
 			c.wantNoMove()
 
-			backfill = nil
+			c.reconcileAfter(5 * time.Second)
+			c.wantMention(v1alpha1.ConditionDrainBlocked, "blocks 21 to 60", "the obstacle")
+
+			oldest = 21
 			c.poll(102)
 			c.wantMoveOfD()
-			c.wantWarning("BlocksLost", "blocks 21 to 60")
 		},
 	},
 	{
-		name:  "nodes that all prune for space hold up no move",
+		name:  "a removal does not wait for peers that lack space",
 		start: newHostedCluster,
 		needs: []string{"Validators.LacksSpace"},
 		run: func(c *memoryCluster) {
@@ -89,9 +91,13 @@ var moveScenarios = []inputScenario{
 					s.EarliestHeight = 21
 				}
 			}
+			c.edit(removeD)
+			c.chain = c.chain[:3]
 			c.poll(100)
-			c.drainD()
-			c.wantMoveOfD()
+			c.reconcileAfter(time.Second)
+			if !slices.ContainsFunc(c.events, func(e string) bool { return strings.Contains(e, "BlocksLost") }) {
+				c.t.Fatalf("the Events are %v", c.events)
+			}
 		},
 	},
 	{
@@ -105,6 +111,7 @@ var moveScenarios = []inputScenario{
 					s.Archive = &message.ArchiveStatus{}
 				}
 			}
+			c.edit(func(spec *v1alpha1.PosNetworkSpec) { spec.Storage.KeepBlocks = new(int64(1000)) })
 			c.edit(removeD)
 			c.chain = c.chain[:3]
 			c.poll(100)
@@ -115,15 +122,17 @@ var moveScenarios = []inputScenario{
 		},
 	},
 	{
-		name:  "a move names the last copy of events",
+		name:  "a move keeps the last copy of events",
 		start: newHostedCluster,
 		needs: []string{"Validators.ExecutedFrom"},
 		run: func(c *memoryCluster) {
 			c.editStatus = othersHaveBackfilled(21)
 			c.poll(100)
 			c.drainD()
-			c.wantMoveOfD()
-			c.wantWarning("BlocksLost", "events of blocks 21 to 60")
+			c.wantNoMove()
+
+			c.reconcileAfter(5 * time.Second)
+			c.wantMention(v1alpha1.ConditionDrainBlocked, "events of blocks 21 to 60", "replace -n games alpha d --accept-risk")
 		},
 	},
 	{

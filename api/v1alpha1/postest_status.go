@@ -175,8 +175,7 @@ type TestStepStatus struct {
 	// +listType=atomic
 	Wiped []string `json:"wiped,omitempty"`
 
-	// lostBlocks names the blocks within keepBlocks that the step's wipe deletes, although no other node has them.
-	// It also names those whose events no other node has.
+	// lostBlocks names the blocks and events that prevent the step's wipe, because no other node has them or gets them.
 	// +optional
 	LostBlocks string `json:"lostBlocks,omitempty"`
 

@@ -140,7 +140,7 @@ func (r *run) beginStep() {
 	})
 	r.status.SkippedSteps = r.test.stepNames(len(r.status.Steps))
 	outageGuard{r.view}.begin()
-	wipeGuard{r.view}.decide()
+	_ = wipeGuard{r.view}.decide() // a postponed wipe is reviewed with each observation
 	inputLog{r.view}.beginStep()
 
 	if seen.Load != nil {
@@ -194,7 +194,9 @@ func (r *run) updateStep() {
 	j.finish()
 
 	if o.verdict == "" {
-		wipeGuard{r.view}.review()
+		o = wipeGuard{r.view}.review()
+	}
+	if o.verdict == "" {
 		outageGuard{r.view}.release()
 		o = r.continueStep(j)
 	}

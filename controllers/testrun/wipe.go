@@ -15,61 +15,57 @@ import (
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
-// wipeGuard postpones the wipe of a step while it may delete the last copy of a block. The nodes keep running
+// wipeGuard postpones the wipe of a step while it may delete the last copy of a block or an event. The nodes keep running
 // meanwhile, so that others can fetch the blocks from them. The reason is the evidence of the step's check.
+//
+// A test cannot accept a loss. A refusal counts against the step's time limit, because a peer with a copy may still return.
 type wipeGuard struct{ *view }
 
-// decide postpones the wipe of a step that has not started, or lets it proceed.
-func (g wipeGuard) decide() {
+// decide postpones the wipe of a step that has not started, or lets it proceed. It ends the test if no wait can help.
+func (g wipeGuard) decide() outcome {
 	current, s := g.step()
 	if len(current.Wipe) == 0 {
-		return
+		return outcome{}
 	}
 
 	d := g.deletion()
 	d.Nodes = slices.DeleteFunc(d.Nodes, func(n archive.Holder) bool { return slices.Contains(s.Wiped, n.Name) })
-	verdict := g.watch(archive.PlanDeletion(d))
-	gap, isAwaited := verdict.Awaited()
 
-	head := archive.HeadWatch{Since: s.RequestTime.Time, Height: uint64(s.FromHeight)}
-	lag := head.Update(d, g.Time)
+	guard := archive.Guard{Blocks: g.loadWatch(), Head: archive.HeadWatch{Since: s.RequestTime.Time, Height: uint64(s.FromHeight)}}
+	decision := guard.Decide(d, g.Time)
+	g.storeWatch(guard.Blocks)
 
-	c := g.check(s.Name, testfault.Wipe)
-	c.Evidence = ""
-	s.LostBlocks = ""
-
-	switch err := testfault.CheckArchives(verdict); {
-	case err != nil:
-		c.Evidence = err.Error()
-	case isAwaited && gap.IsStalled:
-		c.Evidence = gap.DescribeStall()
-	case isAwaited:
-		c.Evidence = gap.DescribeWait()
+	g.check(s.Name, testfault.Wipe).Evidence = decision.Reason
+	s.LostBlocks = decision.Loss.Describe(archive.Gap.DescribeRisk)
+	if decision.Action == archive.Wait {
 		s.ConfirmTime = *g.now() // the time limit of the step's faults begins when the blocks are copied, or have stalled
-	case lag != "":
-		c.Evidence = lag
-		s.ConfirmTime = *g.now()
-	default:
-		s.LostBlocks = slices.Concat(verdict, archive.LostEvents(d)).Describe(archive.Gap.DescribeLoss)
-		s.Backfill = nil
 	}
+
+	_, losesEvents := decision.Loss.Find(func(gap archive.Gap) bool { return gap.IsOfEvents })
+	mayGetCopy := slices.ContainsFunc(d.Peers, func(peer archive.Holder) bool { return peer.Status == nil })
+	if losesEvents && !mayGetCopy {
+		const remedy = "; keep all blocks from the start with storage.keepBlocks: 0, or wipe fewer nodes"
+		return outcome{verdict: v1alpha1.VerdictError, message: "not wiped: " + decision.Reason + remedy}
+	}
+	return outcome{}
 }
 
-// watch continues the archive.Watch in the status of the step.
-func (g wipeGuard) watch(v archive.Verdict) archive.Verdict {
+// loadWatch returns the archive.Watch in the status of the step.
+func (g wipeGuard) loadWatch() archive.Watch {
 	_, s := g.step()
-
-	var w archive.Watch
 	if b := s.Backfill; b != nil {
-		w = archive.Watch{Since: b.Time.Time, Position: uint64(b.Position), IsIdle: b.Idle}
+		return archive.Watch{Since: b.Time.Time, Position: uint64(b.Position), IsIdle: b.Idle}
 	}
-	v = w.Update(v, g.Time)
+	return archive.Watch{}
+}
+
+func (g wipeGuard) storeWatch(w archive.Watch) {
+	_, s := g.step()
 
 	s.Backfill = nil
 	if !w.Since.IsZero() {
 		s.Backfill = &v1alpha1.TestBackfill{Time: metav1.NewMicroTime(w.Since), Position: toInt64(w.Position), Idle: w.IsIdle}
 	}
-	return v
 }
 
 // isFetching reports whether wiped nodes still get older blocks, so that the step may exceed its time limit.
@@ -80,14 +76,15 @@ func (g wipeGuard) isFetching() bool {
 }
 
 // review decides again until the whole wipe is ordered. From then on, a driver may be deleting the data.
-func (g wipeGuard) review() {
+func (g wipeGuard) review() outcome {
 	current, _ := g.step()
 	_, isPostponed := postponedWipe(g.status)
 	isSpared := func(name string) bool { return slices.Contains(spared(g.status), name) }
 
 	if isPostponed || slices.ContainsFunc(current.Wipe, isSpared) {
-		g.decide()
+		return g.decide()
 	}
+	return outcome{}
 }
 
 // postponedWipe returns why the current step must not delete data yet.
@@ -113,7 +110,10 @@ func (t *Test) exempted(status *v1alpha1.PosTestStatus) []string {
 
 // findRestored is the effect of a wipe whose nodes have caught up: they also need the older blocks that their peers offer.
 func (g wipeGuard) findRestored(names []string) (evidence string, isRestored bool) {
-	lacking := g.watch(archive.PlanRestoration(g.deletion()))
+	watch := g.loadWatch()
+	lacking := watch.Update(archive.PlanRestoration(g.deletion()), g.Time)
+	g.storeWatch(watch)
+
 	if gap, isAwaited := lacking.Awaited(); isAwaited && gap.IsStalled {
 		return gap.DescribeStall(), false
 	} else if isAwaited {
@@ -123,9 +123,8 @@ func (g wipeGuard) findRestored(names []string) (evidence string, isRestored boo
 		return issue, false
 	}
 
-	_, s := g.step()
 	result := testfault.ListNames(names) + " started without data and caught up"
-	parts := []string{result, s.LostBlocks, lacking.Describe(archive.Gap.DescribeLack)}
+	parts := []string{result, lacking.Describe(archive.Gap.DescribeLack)}
 
 	return strings.Join(without(parts, []string{""}), "; "), true
 }

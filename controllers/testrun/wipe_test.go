@@ -95,22 +95,20 @@ func TestWipeWaitsForBackfill(t *testing.T) {
 	}{
 		"alice fetches the blocks": {&message.Backfill{Active: true}, 25, "wipe after 20 minutes"},
 		"she makes no progress":    {&message.Backfill{Active: true}, 0, "Error"},
-		"her release is too old":   {nil, 0, "wipe after 0 minutes, with a loss"},
+		"her release is too old":   {nil, 0, "Error"},
 	} {
-		f := pruningNetwork(tt.backfill).begunAgain()
+		hasNoOldEvents := func(s *message.Status) { s.Backfill = &message.Backfill{ExecutedFrom: 2500} }
+		f := pruningNetwork(tt.backfill).reports("dave", hasNoOldEvents).begunAgain()
 
 		got := ""
 		for minute := uint64(0); got == ""; minute++ {
 			o := faultWatch(f).confirm()
-			_, s := f.step()
 
 			switch isOrdered := len(f.test.Orders(f.status, f.Network).Wipe) > 0; {
 			case o.verdict != "" && strings.Contains(o.message, "blocks 2001 to 2499"):
 				got = string(o.verdict)
 			case o.verdict != "":
 				got = o.message
-			case isOrdered && strings.Contains(s.LostBlocks, "blocks 2001 to 2499"):
-				got = fmt.Sprintf("wipe after %d minutes, with a loss", minute)
 			case isOrdered:
 				got = fmt.Sprintf("wipe after %d minutes", minute)
 			}
@@ -124,13 +122,20 @@ func TestWipeWaitsForBackfill(t *testing.T) {
 	}
 }
 
-func TestWipeNamesLostEvents(t *testing.T) {
-	f := pruningNetwork(&message.Backfill{ExecutedFrom: 2500}).oldest("alice", 2001)
-	f = f.reports("dave", func(s *message.Status) { s.Backfill = &message.Backfill{ExecutedFrom: 2001} }).begunAgain()
+func TestWipeKeepsTheLastEvents(t *testing.T) {
+	// A peer that does not respond may have the events.
+	for absent, want := range map[string]v1alpha1.Verdict{"": v1alpha1.VerdictError, "carol": ""} {
+		f := pruningNetwork(&message.Backfill{ExecutedFrom: 2500}).oldest("alice", 2001)
+		f = f.reports("dave", func(s *message.Status) { s.Backfill = &message.Backfill{ExecutedFrom: 2001} })
+		(&run{view: f.down(strings.Fields(absent)...).begunAgain().view}).updateStep()
 
-	_, s := f.step()
-	if len(f.test.Orders(f.status, f.Network).Wipe) == 0 || !strings.Contains(s.LostBlocks, "events of blocks 2001 to 2499") {
-		t.Errorf("the step is %+v", s)
+		s := f.status.Steps[1]
+		if s.Verdict != want || !strings.Contains(s.LostBlocks, "events of blocks 2001 to 2499") {
+			t.Errorf("without %q, the step is %+v", absent, s)
+		}
+		if wiped := f.test.Orders(f.status, f.Network).Wipe; len(wiped) > 0 {
+			t.Errorf("without %q, the test wipes %v", absent, wiped)
+		}
 	}
 }
 

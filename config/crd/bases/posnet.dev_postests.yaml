@@ -992,9 +992,9 @@ spec:
                         - sent
                         type: object
                       lostBlocks:
-                        description: lostBlocks names the blocks within keepBlocks
-                          that the step's wipe deletes, although no other node has
-                          them. It also names those whose events no other node has.
+                        description: lostBlocks names the blocks and events that prevent
+                          the step's wipe, because no other node has them or gets
+                          them.
                         type: string
                       maxBlockTime:
                         description: maxBlockTime is the longest time without a block.
@@ -1354,9 +1354,8 @@ spec:
                       - sent
                       type: object
                     lostBlocks:
-                      description: lostBlocks names the blocks within keepBlocks that
-                        the step's wipe deletes, although no other node has them.
-                        It also names those whose events no other node has.
+                      description: lostBlocks names the blocks and events that prevent
+                        the step's wipe, because no other node has them or gets them.
                       type: string
                     maxBlockTime:
                       description: maxBlockTime is the longest time without a block.

@@ -191,8 +191,12 @@ func (d *faultDriver) Check(ctx context.Context, fault string) (harm string, err
 	// The command checks a fault before it adds it, so it must not outlast a revert here either.
 	err = d.turns.during(ctx, toAddFault, func() error {
 		a, err := d.admit(ctx, fault, livefault.DefaultDuration)
+		if err != nil {
+			return err
+		}
+
 		harm = a.Harm
-		return err
+		return a.CheckLoss(time.Now())
 	})
 	return harm, err
 }

@@ -10,7 +10,6 @@ import (
 	"github.com/posnet/posnet/devnet/internal/supervisor"
 	"github.com/posnet/posnet/devnet/watch"
 	"github.com/posnet/posnet/internal/control/livefault"
-	"github.com/posnet/posnet/internal/protocol/archive"
 )
 
 // wipeReportInterval limits the lines of progress. A wipe of a short chain prints none.
@@ -25,7 +24,6 @@ type wipeCommand struct {
 	fault   string
 	history watch.History // when the command arrived
 	blocks  livefault.Wipe
-	head    archive.HeadWatch
 
 	shown   string
 	shownAt time.Time
@@ -64,9 +62,6 @@ func (c *wipeCommand) deleteWhenSafe(ctx context.Context) (a livefault.Admission
 			}
 			if waiting, err = c.blocks.CheckDeletion(a, time.Now()); waiting != "" || err != nil {
 				return err
-			}
-			if waiting = c.head.Update(a.Deletion, time.Now()); waiting != "" {
-				return nil
 			}
 			return c.deleteData(ctx, a)
 		})

@@ -56,7 +56,8 @@ func TestWipeKeepsTheLastCopy(t *testing.T) {
 		"the flag does not end the wait": {backfilling{"Active", 1}, true, 6, "restored"},
 		"they make no progress":          {backfilling{"Active", 0}, false, 1, "refused"},
 		"the user accepts that":          {backfilling{"Active", 0}, true, 1, "lost"},
-		"their release is too old":       {backfilling{}, false, 0, "lost"},
+		"their release is too old":       {backfilling{}, false, 0, "refused"},
+		"the user accepts that, too":     {backfilling{}, true, 0, "lost"},
 	} {
 		simulate(t, func(f *fixture) {
 			tt.install(f)
@@ -115,7 +116,7 @@ func TestWipeKeepsTheNewestBlocks(t *testing.T) {
 	})
 }
 
-func TestWipeNamesLostEvents(t *testing.T) {
+func TestWipeKeepsTheLastEvents(t *testing.T) {
 	simulate(t, func(f *fixture) {
 		poll := f.model.watch
 		f.env.nodes.watch = func(ctx context.Context, n watch.Network) *watch.Snapshot {
@@ -131,13 +132,16 @@ func TestWipeNamesLostEvents(t *testing.T) {
 			return s
 		}
 
-		harm, err := f.Faults.Check(f.t.Context(), "wipe c")
-		if err != nil || !strings.Contains(harm, "events of block 4200") {
-			t.Errorf("the question is %q, %v", harm, err)
+		if _, err := f.Faults.Check(f.t.Context(), "wipe c"); err == nil {
+			t.Error("the user is asked to confirm a wipe that is then refused")
+		}
+		_, err := f.Faults.Wipe(f.t.Context(), "wipe c", livefault.WipeOptions{})
+		if err == nil || !strings.Contains(f.model.String(), "wiped []") {
+			t.Errorf("got %v, and %s", err, f.model)
 		}
 
 		var announced string
-		status, err := f.Faults.Wipe(f.t.Context(), "wipe c", livefault.WipeOptions{Progress: func(text string) {
+		status, err := f.Faults.Wipe(f.t.Context(), "wipe c", livefault.WipeOptions{AcceptsLoss: true, Progress: func(text string) {
 			if strings.Contains(f.model.String(), "wiped []") {
 				announced += text
 			}

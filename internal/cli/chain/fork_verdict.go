@@ -82,7 +82,7 @@ func (c *comparison) forkError(command func(args ...string) string) error {
 
 	remedy := fmt.Sprintf(`to start a new chain, run "%s"`, command("reset"))
 	if name, isAlone := c.loneNode(outsiders); isAlone && hasQuorumWithout(c.validators, name) {
-		remedy = fmt.Sprintf("to give %s the chain of the others, run \"%s\"\n%s", name, command("fault", "wipe", name), remedy)
+		remedy = fmt.Sprintf("to replace the blocks of %s with those of the others, run \"%s\"\n%s", name, command("fault", "wipe", name, "--yes"), remedy)
 	}
 	return fmt.Errorf("the chain has forked: %s\n%s", strings.Join(findings, "; "), remedy)
 }

@@ -169,8 +169,11 @@ func (f clusterFaults) Check(ctx context.Context, fault string) (string, error) 
 		}
 		return err
 	})
+	if err != nil {
+		return "", err
+	}
 
-	return a.Harm, err
+	return a.Harm, a.CheckLoss(time.Now())
 }
 
 func (f clusterFaults) Add(ctx context.Context, fault string, d time.Duration) (v1alpha1.FaultStatus, error) {

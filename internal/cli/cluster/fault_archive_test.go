@@ -26,8 +26,11 @@ func TestWipeOfArchive(t *testing.T) {
 	}
 
 	checkCommands(t, map[string]commandCase{
-		"it is restored":         {args: args, prepare: oldestBlocks(1, 1), seconds: 2, text: "restored by the others", writes: wipe},
-		"the others began later": {args: args, prepare: oldestBlocks(50, 1), code: usage.ExitFailed, text: "archive with blocks 1 to 49"},
+		"it is restored": {args: args, prepare: oldestBlocks(1, 1), seconds: 2, text: "restored by the others", writes: wipe},
+		"the others began later": {
+			args: "fault wipe dave", prepare: oldestBlocks(50, 50), code: usage.ExitFailed, text: "blocks 1 to 49", writes: wipe[:1],
+		},
+		"the user accepts that": {args: args, prepare: oldestBlocks(50, 50), seconds: 2, text: "loses blocks 1 to 49", writes: wipe},
 		"it begins at a snapshot": {
 			args: args, prepare: oldestBlocks(1, 90), code: usage.ExitFailed, seconds: 2, text: "not got blocks 1 to 89 back", writes: wipe,
 		},

@@ -47,14 +47,15 @@ func TestCommandsKeepTheLastCopy(t *testing.T) {
 		},
 		"replace stops": {args: replace, prepare: stalled, code: usage.ExitFailed, seconds: 61, text: "--accept-risk"},
 		"wipe stops":    {args: wipe, prepare: stalled, code: usage.ExitFailed, seconds: 60, text: "--yes", writes: patch},
-		"older nodes": {
-			args: replace, prepare: backfilling(""), seconds: 2, text: "loses " + blocks, writes: deletions("1s", "dave"),
+		"older nodes":   {args: replace, prepare: backfilling(""), code: usage.ExitFailed, seconds: 1, text: blocks},
+		"the user accepts that": {
+			args: replace + " --accept-risk", prepare: backfilling(""), seconds: 2, text: "loses " + blocks, writes: deletions("1s", "dave"),
 		},
 	})
 }
 
-func TestCommandsNameLostEvents(t *testing.T) {
-	const warning = "Warning: the network may lose the events of blocks 4001 to 4200"
+func TestCommandsKeepTheLastEvents(t *testing.T) {
+	const warning = "Warning: the network loses the events of blocks 4001 to 4200"
 	backfilled := func(m *memoryCluster) {
 		backfilling("Idle")(m)
 		for name := range m.pods {
@@ -65,7 +66,10 @@ func TestCommandsNameLostEvents(t *testing.T) {
 	}
 
 	checkCommands(t, map[string]commandCase{
-		"replace": {args: "replace net dave", prepare: backfilled, seconds: 2, text: warning, writes: deletions("1s", "dave")},
+		"replace refuses": {args: "replace net dave", prepare: backfilled, code: usage.ExitFailed, seconds: 1, text: "--accept-risk"},
+		"wipe refuses":    {args: "fault wipe dave", prepare: backfilled, code: usage.ExitFailed, text: "--yes", writes: []string{"0s patch"}},
+
+		"replace": {args: "replace net dave --accept-risk", prepare: backfilled, seconds: 2, text: warning, writes: deletions("1s", "dave")},
 		"wipe": {
 			args: "fault wipe dave --yes", prepare: backfilled, seconds: 2, text: warning,
 			writes: append([]string{"0s patch"}, deletions("1s", "dave")...),

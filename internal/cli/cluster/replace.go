@@ -18,9 +18,10 @@ has its blocks again. The validator keeps its key, and gets the chain from the
 others. The command refuses if the validator is banned or could not start again.
 It first waits for a heartbeat of the operator, and one of the validator's host.
 
-If only this validator has some blocks within keepBlocks, the command waits
-until a peer has fetched them. After a minute without progress it stops, unless
-you pass --accept-risk. If no peer can fetch them, it names them and continues.
+If only this validator has some blocks, the command waits until a peer has
+fetched them. It refuses if no peer gets them, if none makes progress for a
+minute, or if only this validator has their events. To give them up, pass
+--accept-risk.
 
 In two cases, the validator could sign a vote that conflicts with an earlier
 one. The command then refuses, unless you pass --accept-risk:
@@ -75,7 +76,7 @@ func newReplace(c *cluster) *cobra.Command {
 
 	flags := cmd.Flags()
 	flags.BoolVar(&r.request.AcceptRisk, "accept-risk", false,
-		"confirm that an unreachable host is shut down, that the validator may sign conflicting votes, and that blocks may be lost")
+		"confirm that an unreachable host is shut down, that the validator may sign conflicting votes, and that blocks and events may be lost")
 	flags.StringVar(&r.request.Host, "host", "", "replace all validators and full nodes of this host (a Node of Kubernetes)")
 	flags.DurationVar(&timeout, "timeout", 10*time.Minute, "time to wait for the new pods and their blocks")
 	usage.CompleteFlag(cmd, "host", usage.Complete(c.names("get", "nodes")))
@@ -117,9 +118,6 @@ func (r *replacer) replace(ctx context.Context, names []string) error {
 
 		if err := plan.CheckCopies(); err != nil {
 			r.progress("Warning: " + err.Error())
-		}
-		for _, name := range plan.Archives() {
-			r.progress("Warning: " + name + " is an archive, and may not get its older blocks back from the other nodes")
 		}
 		for _, gap := range plan.LostBlocks() {
 			r.progress("Warning: " + gap.DescribeLoss())

@@ -96,7 +96,7 @@ func newAdd(program string, kind *testfault.Kind, network Selector) *cobra.Comma
 	f.format.AddFlag(cmd)
 	yesUsage := "do not ask for confirmation, even if the fault does lasting harm such as a ban"
 	if kind.Field == testfault.Wipe {
-		yesUsage = "do not ask for confirmation, and give up the blocks that no node has fetched for a minute"
+		yesUsage = "do not ask for confirmation, and give up the blocks and events that no other node gets"
 	} else {
 		cmd.Flags().DurationVar(&f.duration, "for", f.duration, "time after which the fault ends, from 1s to 24h")
 	}

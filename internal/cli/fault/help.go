@@ -27,9 +27,9 @@ apply is delayed by 1s.`,
 disks. They keep their keys. The command returns when they vote again, and have
 the blocks back that their peers offer. A full node need not vote.
 
-If only these nodes have some blocks within keepBlocks, the command first waits
-until a peer has fetched them. After a minute without progress it stops, unless
-you pass --yes. If no peer can fetch the blocks, it names them and continues.` + consentHelp,
+If only these nodes have some blocks, the command first waits until a peer has
+fetched them. It refuses if no peer gets them, if none makes progress for a
+minute, or if only these nodes have their events. To give them up, pass --yes.` + consentHelp,
 
 	testfault.Equivocate: `Make validators sign conflicting proposals and votes, which is also called
 double signing. The other validators keep the evidence. In a network with

@@ -2,7 +2,6 @@ package converge
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -114,13 +113,7 @@ func (m *moves) addMovable(v Validator, a *Actions) {
 var pausedNetwork = obstacle{cause: "the network is paused", remedy: "set spec.paused to false"}
 
 func neededVotes(v Validator) obstacle {
-	pod := v.Placement.Pod
-
-	return obstacle{
-		cause: "the chain needs its votes",
-		remedy: fmt.Sprintf(`give it less than a third of the stake, or run "kubectl posnet replace -n %s %s %s --accept-risk"`,
-			pod.Namespace, pod.Network, v.Name),
-	}
+	return obstacle{cause: "the chain needs its votes", remedy: "give it less than a third of the stake, or " + adviseRiskyReplacement(v)}
 }
 
 func (m *moves) allowEviction(v Validator) {

@@ -13,6 +13,7 @@ import (
 // moveMemory has the timers of the move that is due, and of those that have begun. Package move explains the phases.
 type moveMemory struct {
 	due   changeTimer[dueMove]
+	head  archive.HeadWatch    // since the move has become due
 	begun map[string]begunMove // by node, until its new pod is up
 }
 
@@ -65,7 +66,8 @@ func (memory *moveMemory) update(s *State, a *Actions) (onTime []string) {
 // schedule is phase 1. It makes the move of the first movable node the restart of a step, once its delay has passed.
 //
 // A move goes before a rollout, because a drain has a deadline. It waits only for a restart that cannot be withdrawn.
-func (memory *moveMemory) schedule(movable []Validator, s *State, step *RolloutStep, isRestarting bool, a *Actions) {
+func (memory *moveMemory) schedule(movable []Validator, check moveCheck, step *RolloutStep, isRestarting bool, a *Actions) {
+	s := check.state
 	if isRestarting || len(movable) == 0 {
 		memory.due = changeTimer[dueMove]{}
 		for _, v := range movable {
@@ -87,6 +89,15 @@ func (memory *moveMemory) schedule(movable []Validator, s *State, step *RolloutS
 
 	delay := move.Delay(due.Placement, due.Online || due.Height > 0)
 	waited := memory.due.update(dueMove{podID(due), delay}, s.Time)
+	if waited == 0 {
+		memory.head = archive.HeadWatch{}
+	}
+	if newest := memory.head.Update(s.deletion([]string{due.Name}, check.isUp), s.Time); len(newest) > 0 {
+		cause := fmt.Sprintf("no other node has block %d", newest[0].Blocks.Last)
+		a.holdDrain(s, due, obstacle{cause: cause, remedy: "to give it up, " + adviseRiskyReplacement(due), isRoutine: !newest[0].IsStalled})
+		return
+	}
+
 	if waited >= routineTime {
 		a.holdDrain(s, due, *routine("its move does not take effect", "check that the operator may write budgets and delete volume claims"))
 	}
@@ -97,13 +108,11 @@ func (memory *moveMemory) schedule(movable []Validator, s *State, step *RolloutS
 }
 
 // begin orders phases 2 and 3, and starts the timers of the move. It is repeated until the view shows the deletion.
-func (memory *moveMemory) begin(v Validator, check moveCheck, a *Actions) {
+func (memory *moveMemory) begin(v Validator, s *State, a *Actions) {
 	a.Move = []string{v.Name}
-	deletion := check.state.deletion(a.Move, check.isUp)
-	a.LostBlocks = slices.Concat(archive.PlanDeletion(deletion), archive.LostEvents(deletion))
 
 	if v.PodRunning || memory.begun[v.Name].oldPod != podID(v) {
-		memory.begun[v.Name] = begunMove{at: check.state.Time, oldPod: podID(v)}
+		memory.begun[v.Name] = begunMove{at: s.Time, oldPod: podID(v)}
 	}
 }
 

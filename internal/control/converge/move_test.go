@@ -76,6 +76,14 @@ func (l *loop) beginOthersAt(oldest uint64, backfill *message.Backfill) {
 	}
 }
 
+// executeOthersFrom lets all nodes but a have backfilled the blocks before one.
+func (l *loop) executeOthersFrom(height uint64) {
+	for i := range l.Validators {
+		l.Validators[i].ExecutedFrom = height
+	}
+	l.node("a").ExecutedFrom = l.node("a").OldestBlock
+}
+
 // partition orders a fault with groups such as "abc" and "d".
 func (l *loop) partition(groups ...string) {
 	l.VotingGroups = func(without string) map[string]int {
@@ -268,15 +276,32 @@ func TestMoveKeepsACopyOfEachBlock(t *testing.T) {
 			l.node("a").OldestBlock = 4500
 		}, movesA},
 		"the others lack space": {four, func(l *loop) { l.beginOthersAt(4500, &message.Backfill{Obstacle: "no space"}) }, waitsFor("no space")},
-		"all prune for space": {four, func(l *loop) {
+		"all lack space": {four, func(l *loop) {
 			l.beginOthersAt(4600, idle)
 			l.node("a").OldestBlock = 4590
 			for i := range l.Validators {
 				l.Validators[i].LacksSpace = true
 			}
-		}, movesA},
-		"older images": {four, func(l *loop) { l.beginOthersAt(4500, nil) }, movesA},
+		}, waitsFor("has blocks 4590 to 4599")},
+		"older images": {four, func(l *loop) { l.beginOthersAt(4500, nil) }, waitsFor("has blocks 4001 to 4499")},
+
+		"the events of one block": {four, func(l *loop) { l.executeOthersFrom(4002) }, waitsFor("events of blocks 4001 to 4001")},
+		"with a third":            {critical, func(l *loop) { l.executeOthersFrom(4002) }, waitsFor("events of blocks 4001 to 4001")},
+		"the newest block":        {four, func(l *loop) { l.node("a").Height++ }, waitsFor("no other node has block 5001")},
 	}.run(t)
+}
+
+func TestMoveDoesNotChaseTheNewestBlock(t *testing.T) {
+	l := movingLoop(four...)
+	l.node("a").Height++
+	l.step()
+
+	for i := range l.Validators {
+		l.Validators[i].Height++
+	}
+	if a := l.stepAfter(10 * time.Second); len(a.Move) != 1 {
+		t.Errorf("got %v", a.Progress)
+	}
 }
 
 func TestMoveNeedsTheEndOfTheOldProcess(t *testing.T) {

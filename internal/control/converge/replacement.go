@@ -9,6 +9,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
@@ -143,13 +144,10 @@ func (r Replacement) LeavesCopy() bool {
 
 // Deletion returns the input of the rule for the last copy, for all nodes that are replaced together with this one.
 func (r Replacement) Deletion() archive.Deletion {
-	n := *r.network
-	if n.Spec.Storage.KeepBlocks == nil {
-		n.Spec.Storage.KeepBlocks = new(int64(1)) // the default prunes
-	}
+	n := r.network
 
-	d := archive.Deletion{Head: uint64(n.Status.Height), KeepBlocks: uint64(*n.Spec.Storage.KeepBlocks)}
-	for _, h := range Holders(&n) {
+	d := archive.Deletion{Head: uint64(n.Status.Height), KeepBlocks: uint64(ptr.Deref(n.Spec.Storage.KeepBlocks, 0))}
+	for _, h := range Holders(n) {
 		switch {
 		case h.Name == r.validator.Name, slices.Contains(r.group, h.Name):
 			d.Nodes = append(d.Nodes, h)

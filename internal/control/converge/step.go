@@ -51,8 +51,6 @@ type Actions struct {
 	Delete []string
 	// Move has at most one node, whose volume claim must be deleted, and then its pod.
 	Move []string
-	// LostBlocks has the blocks and events that end with the volume of Move, because no other node can fetch them.
-	LostBlocks archive.Verdict
 	// DelayClaim are the nodes whose missing volume claims must not be created yet.
 	DelayClaim []string
 	// Stop are the validators that must have no pod.
@@ -270,10 +268,10 @@ func rollOut(m *Memory, moves *moves, check moveCheck, a *Actions) stakeplan.Mai
 	}
 
 	canWait := step.restart.mayVote() && !m.endingPods.has(step.restart)
-	m.moves.schedule(check.reportObstacles(moves.queue, a), s, &step, len(step.Release) > 0 && !canWait, a)
+	m.moves.schedule(check.reportObstacles(moves.queue, a), check, &step, len(step.Release) > 0 && !canWait, a)
 	excused := m.maintenance.excuse(s, &step, m.isEnding, a)
 	if len(step.move) > 0 {
-		m.moves.begin(step.restart, check, a)
+		m.moves.begin(step.restart, s, a)
 	}
 
 	if step.restart.mayVote() && !s.Spec.Paused {

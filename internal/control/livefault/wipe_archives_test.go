@@ -43,14 +43,25 @@ func withArchives(b, c, d holding) livefault.Network {
 func isOnOthers(wiped holding, others []holding) bool {
 	for _, height := range []int64{1, 1000, 1001, 1002, archiveHead} {
 		serves := func(h holding) bool { return !h.isOffline && h.first <= height && height <= h.last }
-		if mayHave := wiped.isOffline || serves(wiped); mayHave && !slices.ContainsFunc(others, serves) {
+		if hasHad := wiped.first <= height && height <= wiped.last; hasHad && !slices.ContainsFunc(others, serves) {
 			return false
 		}
 	}
 	return true
 }
 
-// A wipe is admitted exactly if each of its blocks remains within reach, in all combinations of blocks, absences and faults.
+// wipesAtOnce reports whether a user who accepts no loss gets a wipe without a wait.
+func wipesAtOnce(n livefault.Network, lasting []livefault.Request, fault string) bool {
+	a, err := n.Admit(lasting, request(fault), start)
+	if err != nil {
+		return false
+	}
+
+	waiting, err := new(livefault.Wipe).CheckDeletion(a, start)
+	return waiting == "" && err == nil
+}
+
+// A wipe proceeds exactly if each of its blocks remains within reach, in all combinations of blocks, absences and faults.
 func TestWipeLosesNoBlock(t *testing.T) {
 	holdings := []holding{
 		allBlocks, {1, archiveHead, true}, {1, 0, false}, {1, 1000, false}, {1001, archiveHead, false}, {1002, archiveHead, false},
@@ -70,17 +81,33 @@ func TestWipeLosesNoBlock(t *testing.T) {
 				others = append(others, nodes[name])
 			}
 
-			_, err := n.Admit([]livefault.Request{request(fault)}, request("wipe d"), start)
-			if (err == nil) != isOnOthers(nodes['d'], others) {
-				t.Fatalf("wipe d after %s, with %+v: got %v", fault, nodes, err)
+			if got := wipesAtOnce(n, []livefault.Request{request(fault)}, "wipe d"); got != isOnOthers(nodes['d'], others) {
+				t.Fatalf("wipe d after %s, with %+v: got %v", fault, nodes, got)
 			}
 		}
 
 		onlyB := []holding{nodes['b']}
 		isSafe := isOnOthers(nodes['c'], onlyB) && isOnOthers(nodes['d'], onlyB)
-		if _, err := n.Admit(nil, request("wipe c,d"), start); (err == nil) != isSafe {
-			t.Fatalf("wipe c,d with %+v: got %v", nodes, err)
+		if got := wipesAtOnce(n, nil, "wipe c,d"); got != isSafe {
+			t.Fatalf("wipe c,d with %+v: got %v", nodes, got)
 		}
+	}
+}
+
+func TestUserCanGiveUpTheOnlyArchive(t *testing.T) {
+	recent := holding{first: 2001, last: archiveHead}
+	n := withArchives(recent, recent, allBlocks)
+	n.Spec.Validators[1].Storage, n.Spec.Validators[2].Storage = nil, nil
+
+	a, err := n.Admit(nil, request("wipe d"), start)
+	if err != nil || a.CheckLoss(start) == nil {
+		t.Fatalf("the admission returns %v, and the check %v", err, a.CheckLoss(start))
+	}
+
+	w := livefault.Wipe{WipeOptions: livefault.WipeOptions{AcceptsLoss: true}}
+	waiting, err := w.CheckDeletion(a, start)
+	if _, isLossy := w.Loss(); waiting != "" || err != nil || !isLossy {
+		t.Errorf("got %q and %v, with a loss: %v", waiting, err, isLossy)
 	}
 }
 
@@ -91,7 +118,6 @@ func TestRestoredArchiveHasItsOldestBlock(t *testing.T) {
 	}{
 		"it is back":                      {1, 1, "restored by the others", ""},
 		"it is not":                       {1, 2, "", "d has not got blocks 1 to 1 back"},
-		"no node had the first block":     {500, 3001, "only other archives have the earlier blocks of d", ""},
 		"the operator does not report it": {0, 0, "does not report the oldest block", ""},
 	} {
 		blocks := holding{first: tt.before, last: archiveHead}

@@ -60,32 +60,6 @@ func TestAdmitWipe(t *testing.T) {
 	}
 }
 
-func TestWipeMentionsOnlyAffectedArchives(t *testing.T) {
-	for name, tt := range map[string]struct {
-		oldest    int64 // 0 from an operator that does not report it
-		isArchive bool
-		isShorter bool
-	}{
-		"an archive gets all blocks":      {1, true, false},
-		"an archive begins at a snapshot": {500, true, true},
-		"the node is no archive":          {0, false, false},
-	} {
-		blocks := holding{first: tt.oldest, last: archiveHead}
-		n := withArchives(blocks, blocks, blocks)
-		n.Spec.Validators[3].Storage.Archive = tt.isArchive
-
-		a, err := n.Admit(nil, request("wipe d"), start)
-		if err != nil {
-			t.Fatalf("%s: %v", name, err)
-		}
-		for _, text := range []string{a.Harm, a.WipeStatus().Message} {
-			if strings.Contains(text, "archive") != tt.isShorter {
-				t.Errorf("%s: got %q", name, text)
-			}
-		}
-	}
-}
-
 func TestOtherFaultsWipeNothing(t *testing.T) {
 	if a, err := newNetwork(1, 1, 1, 1).Admit(nil, request("stop d"), start); err != nil || len(a.Wipe) > 0 || len(a.Requests) != 1 {
 		t.Errorf("got %+v, %v", a, err)

@@ -40,7 +40,8 @@ func TestGuardKeepsTheLastCopy(t *testing.T) {
 		"a heartbeat is late meanwhile":  {dave, all(othersBeginAt(4201, 1, "0.7.0", "Active"), during(150, 155, statusIsStale)), 200, ""},
 		"they make no progress":          {dave, othersBeginAt(4201, 0, "0.7.0", "Active"), 61, "refused"},
 		"the user accepts that":          {daveAtRisk, othersBeginAt(4201, 0, "0.7.0", "Active"), 61, "lost"},
-		"their release is too old":       {dave, othersBeginAt(4201, 0, "0.5.0", ""), 1, "lost"},
+		"their release is too old":       {dave, othersBeginAt(4201, 0, "0.5.0", ""), 1, "refused"},
+		"the user accepts that, too":     {daveAtRisk, othersBeginAt(4201, 0, "0.5.0", ""), 1, "lost"},
 	} {
 		o := runGuard(t, tt.request, tt.cluster)
 
@@ -56,6 +57,16 @@ func TestGuardKeepsTheLastCopy(t *testing.T) {
 		if got != tt.want || o.seconds != tt.seconds {
 			t.Errorf("%s: got %q after %d s", name, got, o.seconds)
 		}
+	}
+}
+
+// The flag that the refusal advises also gives up blocks, so the refusal must name them.
+func TestRefusalOfARiskNamesTheLoss(t *testing.T) {
+	carolIsDown := editStatus("carol", func(v *v1alpha1.ValidatorStatus) { v.Online, v.Voting = false, false })
+
+	o := runGuard(t, dave, all(othersBeginAt(4201, 0, "0.7.0", "NoSpace"), carolIsDown))
+	if o.err == nil || !strings.Contains(o.err.Error(), "would vote again") || !strings.Contains(o.err.Error(), "blocks 4001 to 4200") {
+		t.Errorf("got %v", o.err)
 	}
 }
 

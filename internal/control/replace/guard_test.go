@@ -226,28 +226,9 @@ func TestHostIsLost(t *testing.T) {
 	}
 }
 
-func TestArchives(t *testing.T) {
-	keeps := func(blocks int64) change {
-		return func(r *replace.Reading) { r.Network.Spec.Storage.KeepBlocks = &blocks }
-	}
-
-	for name, tt := range map[string]struct {
-		cluster change
-		want    []string
-	}{
-		"the default prunes": {healthy, nil},
-		"all nodes prune":    {keeps(1000), nil},
-		"no node prunes":     {keeps(0), []string{"dave"}},
-	} {
-		if got := runGuard(t, dave, tt.cluster).plan.Archives(); !slices.Equal(got, tt.want) {
-			t.Errorf("%s: got %v", name, got)
-		}
-	}
-}
-
 func TestPlanNamesLostBlocks(t *testing.T) {
 	for oldestOfOthers, want := range map[int64]string{1: "[]", 5: "[blocks 1 to 4]"} {
-		plan := runGuard(t, dave, func(r *replace.Reading) {
+		plan := runGuard(t, daveAtRisk, func(r *replace.Reading) {
 			r.Network.Spec.Storage.KeepBlocks = new(int64(0))
 			for i := range r.Network.Status.ValidatorStatuses {
 				r.Network.Status.ValidatorStatuses[i].OldestBlock = oldestOfOthers

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/internal/control/freshness"
 	"github.com/posnet/posnet/internal/protocol/archive"
@@ -33,21 +32,6 @@ func (p *Plan) Remaining() []string { return namesOf(p.steps[1:]...) }
 
 // Skipped returns why some nodes of the host cannot be replaced.
 func (p *Plan) Skipped() []error { return p.skipped }
-
-// Archives returns the nodes of Next that keep all blocks.
-func (p *Plan) Archives() (names []string) {
-	spec := p.reading.Network.Spec
-	if spec.Storage.KeepBlocks == nil {
-		spec.Storage.KeepBlocks = new(int64(1)) // the default prunes
-	}
-
-	for _, v := range topology.Validators(&spec) {
-		if v.KeepBlocks == 0 && slices.Contains(p.Next(), v.Name) {
-			names = append(names, v.Name)
-		}
-	}
-	return names
-}
 
 // LostBlocks returns the blocks and events that end with the volumes of Next.
 func (p *Plan) LostBlocks() archive.Verdict { return p.blocks }
@@ -111,13 +95,23 @@ func (p *Plan) findRefusal() error {
 	}
 
 	if risks := p.risks(trustsStatus); len(risks) > 0 && !p.request.AcceptRisk {
-		if err := p.CheckCopies(); err != nil {
-			risks = append(risks, err.Error()+", which would be deleted")
-		}
+		risks = append(risks, p.losses()...)
 		if host, isPending := p.pendingHost(); isPending {
 			risks = append(risks, "if host "+host+" does not respond, shut it down first")
 		}
 		return fmt.Errorf("not replaced: %s. %s", strings.Join(risks, "; "), p.request.RiskHint)
+	}
+	return nil
+}
+
+// losses returns the data that a user would also give up by accepting the risks.
+func (p *Plan) losses() []string {
+	if err := p.CheckCopies(); err != nil {
+		return []string{err.Error() + ", which would be deleted"}
+	}
+
+	if decision := new(archive.Guard).Decide(p.steps[0][0].Deletion(), p.reading.Start); decision.Action == archive.Refuse {
+		return []string{decision.Reason}
 	}
 	return nil
 }

@@ -22,7 +22,7 @@ type Request struct {
 	// AcceptRisk confirms that an unreachable host is shut down, and that a validator may sign conflicting votes. It
 	// also sets AcceptLoss.
 	AcceptRisk bool
-	// AcceptLoss gives up the blocks that no node has fetched for archive.StallTimeout. It does not shorten the wait.
+	// AcceptLoss gives up the blocks and events that no other node gets. It does not shorten a wait: see archive.Guard.
 	AcceptLoss bool
 	// RiskHint ends a refusal that AcceptRisk would override. It tells the user how to set that.
 	RiskHint string

@@ -94,7 +94,7 @@ func CheckStake(faults []Fault, nodes []topology.Validator) error {
 	return nil
 }
 
-// CheckArchive rejects wiping all archives of a manifest. CheckBlocks decides whether the others have their blocks.
+// CheckArchive rejects a test that wipes all archives of a manifest, because a test cannot accept the loss of their blocks.
 func CheckArchive(faults []Fault, nodes []topology.Validator) error {
 	var wiped []string
 	for _, v := range nodes {

@@ -1,7 +1,6 @@
 package testfault
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/posnet/posnet/internal/protocol/archive"
@@ -42,15 +41,4 @@ func WipedArchives(d archive.Deletion) (wiped []WipedArchive) {
 		}
 	}
 	return wiped
-}
-
-// CheckArchives rejects a wipe for which no other archive is getting the blocks of a wiped one. Nothing overrides that.
-func CheckArchives(v archive.Verdict) error {
-	gap, isLost := v.Find(func(g archive.Gap) bool { return g.IsArchived && (!g.IsAwaited() || g.IsStalled) })
-	if !isLost {
-		return nil
-	}
-
-	return fmt.Errorf("the others cannot restore %s after wipe, because it reaches no other archive with %v: "+
-		"start or reconnect one, and let it catch up", gap.Node, gap.Blocks)
 }

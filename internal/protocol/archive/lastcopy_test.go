@@ -78,9 +78,7 @@ func TestPlanDeletion(t *testing.T) {
 		"it stopped long ago":             {archive.Holder{Node: archive.Node{LastHeight: 5000}}, holders{from(5501, idle)}, "proceed"},
 		"the peers are too old":           {whole, holders{from(5501, old)}, loses},
 		"their volumes are too small":     {whole, holders{from(5501, full)}, loses},
-		"all prune for space":             {from(5450, full), holders{from(5501, full)}, "proceed"},
-		"but the node holds far more":     {from(5101, full), holders{from(5501, full)}, "lose blocks 5101 to 5500"},
-		"a small gap precedes a large":    {from(5001, full), holders{holding(5010, 5200, full), from(5501, full)}, "lose blocks 5201 to 5500"},
+		"its own is small, too":           {from(5450, full), holders{from(5501, full)}, "lose blocks 5450 to 5500"},
 		"it is the only node":             {whole, nil, "lose blocks 5001 to 6000"},
 
 		"another archive has all":      {asArchive(from(1, idle)), holders{asArchive(from(1, idle))}, "proceed"},

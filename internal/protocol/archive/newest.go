@@ -1,9 +1,6 @@
 package archive
 
-import (
-	"fmt"
-	"time"
-)
+import "time"
 
 // HeadWatch lets a deletion wait until a peer has the newest block that its nodes had at first. The zero value is ready
 // for use. A caller without memory can set the fields.
@@ -15,9 +12,9 @@ type HeadWatch struct {
 	Height uint64    // that a peer must reach
 }
 
-// Update returns what the deletion waits for; empty: nothing. The wait ends after StallTimeout, which outlasts each delay
-// of a fault: the nodes are then taken to be on a fork, whose blocks no peer accepts.
-func (w *HeadWatch) Update(d Deletion, now time.Time) (waiting string) {
+// Update returns the blocks up to that height which no peer has. They are awaited for StallTimeout, which outlasts each
+// delay of a fault. After that, their node is probably on a fork, whose blocks no peer accepts.
+func (w *HeadWatch) Update(d Deletion, now time.Time) (gaps Verdict) {
 	var height uint64
 	for _, node := range d.Nodes {
 		height = max(height, node.stored(d.Head).Last)
@@ -28,11 +25,18 @@ func (w *HeadWatch) Update(d Deletion, now time.Time) (waiting string) {
 	}
 	w.Height = min(w.Height, height) // the chain can begin afresh
 
-	peersLag := len(responding(d.Peers)) > 0 && greatestHeight(d.Peers) < w.Height
-	if peersLag && now.Sub(w.Since) < StallTimeout {
-		return fmt.Sprintf("waiting until another node has block %d", w.Height)
+	if len(responding(d.Peers)) == 0 { // PlanDeletion then finds all blocks
+		return nil
 	}
-	return ""
+
+	for _, node := range d.Nodes {
+		blocks := Range{greatestHeight(d.Peers) + 1, min(w.Height, node.stored(d.Head).Last)}
+		if blocks.size() > 0 {
+			isStalled := now.Sub(w.Since) >= StallTimeout
+			gaps = append(gaps, Gap{Node: node.Name, Blocks: blocks, IsNewest: true, Backfill: Backfill{State: Idle}, IsStalled: isStalled})
+		}
+	}
+	return gaps
 }
 
 func greatestHeight(holders []Holder) (height uint64) {

@@ -33,7 +33,8 @@ func TestHeadWatch(t *testing.T) {
 		var w archive.HeadWatch
 		isWaiting := func(s uint64) bool {
 			d := archive.Deletion{Nodes: []archive.Holder{tt.node(s)}, Peers: []archive.Holder{tt.peer(s)}}
-			return w.Update(d, time.Unix(int64(s), 0)) != ""
+			_, isClosing := w.Update(d, time.Unix(int64(s), 0)).Find(archive.Gap.IsClosing)
+			return isClosing
 		}
 
 		var seconds uint64

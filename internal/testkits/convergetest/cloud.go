@@ -185,6 +185,9 @@ func (c *cloud) isExplained(h *host) bool {
 		if m.hasCordonedVolume() && c.isOldArchive(i) && strings.Contains(w.message(v1alpha1.ConditionDrainBlocked), "no other archive") {
 			return true
 		}
+		if m.hasCordonedVolume() && !w.setup.canBackfill && w.history.hasLastCopy(i) {
+			return true
+		}
 	}
 	return false
 }

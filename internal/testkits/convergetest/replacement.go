@@ -45,15 +45,14 @@ func (u *user) replaceVolumeOf(i int) {
 	}
 
 	isRisky := r.Risk() != "" || r.HostRisk(m.pod.host.String(), u.readHeartbeats()) != ""
-	gaps := archive.PlanDeletion(r.Deletion())
-	_, awaitsBlocks := gaps.Awaited()
-	if converge.IsStale(w.network(), w.now.time()) || r.Check() != nil || isRisky || awaitsBlocks {
+	blocks := new(archive.Guard).Decide(r.Deletion(), w.now.time())
+	if converge.IsStale(w.network(), w.now.time()) || r.Check() != nil || isRisky || blocks.Action != archive.Proceed {
 		w.log("refused replacement", nodeNames[i])
 		return
 	}
 
-	if len(gaps) == 0 && w.history.hasLastCopy(i) && w.safety.knew(w.operator.statusDecision, replaced) {
-		w.violate(6, "the volume of %s is replaced with the last copy of a block within keepBlocks, without a warning", nodeNames[i])
+	if w.history.hasLastCopy(i) && w.safety.knew(w.operator.statusDecision, replaced) {
+		w.violate(6, "the volume of %s is replaced with the last copy of a block within keepBlocks", nodeNames[i])
 	}
 
 	if h := w.fleet.orphans[i].host; h != nil && h != m.pod.host { // a pod there keeps the claim until the kubelet is back

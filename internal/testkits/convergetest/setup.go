@@ -83,7 +83,7 @@ func randomSpec(w *world) *v1alpha1.PosNetworkSpec {
 	if w.oneIn(2) {
 		spec.Storage.WhenDeleted = v1alpha1.DeleteVolumes
 	}
-	spec.Storage.KeepBlocks = new(pick[int64](w, config.MinKeepBlocks, config.MinKeepBlocks, 100_000))
+	spec.Storage.KeepBlocks = new(pick[int64](w, config.MinKeepBlocks, config.MinKeepBlocks, 0))
 	chooseStaking(w, spec)
 
 	return spec

@@ -23,7 +23,6 @@ type writeAudit struct {
 	world *world
 
 	isReplacingEmptyChain bool     // from its first deletion to the next genesis
-	unreportedLosses      []int    // the members whose moves have ended blocks in this reconcile
 	announcedLosses       []string // the messages of the Events BlocksLost of earlier reconciles
 }
 
@@ -271,10 +270,8 @@ func (a *writeAudit) checkMove(i int, d decision) {
 		w.violate(6, "%s is moved with the last copy of the chain", name)
 	case w.history.hasLastArchive(i, d.manifest):
 		w.violate(6, "%s is moved with blocks that only its archive has", name)
-	case w.history.hasLastCopy(i) && w.setup.canBackfill:
-		w.violate(6, "%s is moved with the last copy of a block within keepBlocks", name)
 	case w.history.hasLastCopy(i):
-		a.unreportedLosses = append(a.unreportedLosses, i)
+		w.violate(6, "%s is moved with the last copy of a block within keepBlocks", name)
 	}
 
 	m.isMoving = true
@@ -283,13 +280,5 @@ func (a *writeAudit) checkMove(i int, d decision) {
 
 // checkReports follows each reconcile.
 func (a *writeAudit) checkReports(by *attempt) {
-	w := a.world
 	a.announcedLosses = append(a.announcedLosses, lossEvents(by)...)
-	isReported := len(lossEvents(by)) > 0
-	isInterrupted := by.hasFailure || w.operator.process == nil
-
-	if len(a.unreportedLosses) > 0 && !isReported && !isInterrupted {
-		w.violate(6, "%s is moved with the last copy of a block within keepBlocks, and no Event says so", nodeNames[a.unreportedLosses[0]])
-	}
-	a.unreportedLosses = nil
 }
