@@ -49,7 +49,8 @@ networks:
   # says, and a drain can pause any chain.
   podDisruptionBudgets: true
   # Default of spec.disruption.replaceOnDrain. Set it if your upgrades replace machines together
-  # with their local volumes.
+  # with their local volumes. With false, a drain still waits for the last copy of a block, unless the
+  # network's own field is false.
   replaceOnDrain: false
 
 # Log level: debug, info, warn or error.

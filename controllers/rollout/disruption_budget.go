@@ -23,6 +23,9 @@ type Budget struct {
 	CoversFullNodes bool
 	// HoldsUnready also limits the evictions of pods that run but are not ready, for the sake of their volumes.
 	HoldsUnready bool
+	// LastCopies have blocks on a local volume that no other node has. Each has a budget of its own, which admits no
+	// eviction. Critical, NonCritical and Drained do not include them.
+	LastCopies []string
 }
 
 // NewBudget returns the budget for validators with these stakes.

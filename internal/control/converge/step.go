@@ -165,9 +165,13 @@ func Step(s State, m *Memory, p Policy) Actions {
 		a.Budget = newBudget(&s, forecast) // with the pods that are removed, which Kubernetes counts until they end
 	}
 
+	lastCopies := findLastCopies(&s, &a)
 	moves := planMoves(&s, forecast, &a)
 	if a.Budget != nil && !moves.arePending() {
 		planDrains(&s, forecast, &a)
+	}
+	for _, v := range lastCopies {
+		a.Budget.holdLastCopy(v)
 	}
 
 	a.Remove = m.removals.release(&s, m.records.departed(&s), &a)

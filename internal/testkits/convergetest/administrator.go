@@ -178,6 +178,8 @@ func (a administrator) isExplained(h *host) bool {
 	switch {
 	case w.isStalledByPolicy():
 		return true
+	case slices.ContainsFunc(a.podsOn(h), a.mayHaveLastCopy) && says("replaceOnDrain to false"):
+		return true
 	case w.setup.isBlind && says("delete their pods"):
 		return true
 	case w.stakeOf(w.chain.voters(), isElsewhere) == 0 && says("hibernate"):
@@ -188,6 +190,17 @@ func (a administrator) isExplained(h *host) bool {
 	current := decision{manifest: w.manifest}
 	return !allowsPause(current) && says("allowQuorumLoss") &&
 		(!w.canCommit(isElsewhere) || !w.isQuorum(w.safety.settledSet(current, false), isElsewhere))
+}
+
+// mayHaveLastCopy reports whether a member has a local volume with blocks that a drain could take from the network.
+func (a administrator) mayHaveLastCopy(i int) bool {
+	w := a.world
+	hasOtherPod := false
+	for k := range w.user.usedNames {
+		hasOtherPod = hasOtherPod || (k != i && w.nodes[k].isRunning)
+	}
+
+	return w.fleet.hasLocalVolumes && (!hasOtherPod || w.history.hasLastCopy(i) || (&cloud{world: w}).isOldArchive(i))
 }
 
 func (w *world) isStalledByPolicy() bool {

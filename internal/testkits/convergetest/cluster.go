@@ -271,5 +271,11 @@ func (w *world) evict(i int) {
 		w.log("refused eviction", nodeNames[i])
 		return
 	}
-	w.stop(i, evicted, w.operator.budgetDecision)
+
+	decision := w.operator.budgetDecision
+	isProtected := w.fleet.hasLocalVolumes && !w.setup.isBlind && w.nodes[i].isRunning && w.safety.knew(decision, evicted)
+	if isProtected && !decision.manifest.Spec.Hibernate && w.history.hasLastCopy(i) {
+		w.violate(6, "%s is evicted with the last copy of a block on a local volume", nodeNames[i])
+	}
+	w.stop(i, evicted, decision)
 }

@@ -48,6 +48,7 @@
 //   - No pod is stopped that keeps a deleted volume, and the loss of blocks is reported. A run ends soon after such a loss.
 //   - A chain is reported as lost if no volume has a block of it, and only then. That report stays.
 //   - No replacement starts a second process, pods spread, and drains end or are explained. They leave a copy of the chain.
+//   - No pod is evicted with the last copy of a block on a local volume.
 //   - With replaceOnDrain, an upgrade that destroys all hosts needs no repair, and loses no block within keepBlocks.
 //   - A reset deletes only the chain that it names, and once. The next chain inherits no damage, and raises no alarm.
 //   - A reset deletes nothing while an image of the next chain is missing.

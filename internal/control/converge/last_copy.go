@@ -1,0 +1,93 @@
+package converge
+
+import (
+	"slices"
+
+	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/protocol/archive"
+)
+
+// Nothing shows whether a drained host comes back with its disks. So a pod is not evicted while it has the last copy of
+// some blocks on a local volume: it gets a budget of its own, and all other pods keep the usual ones.
+//
+// That is the default. An explicit spec.disruption.replaceOnDrain: false accepts the risk, and with true, move.go holds
+// all pods. Events do not count here, because no peer could ever fetch them and end the wait.
+
+// findLastCopies returns the nodes whose pods must not be evicted, and reports the drains that wait for them.
+func findLastCopies(s *State, a *Actions) (holders []Validator) {
+	if s.ReplacesOnDrain || s.Spec.Disruption.ReplaceOnDrain != nil || s.LacksBudgets || s.isHibernating() {
+		return nil
+	}
+
+	// A drain evicts the pods of its host in one instant, and the usual budgets do not make archives take turns. So an
+	// archive has no copy in another one on the same host, unless that is held.
+	archives := archivesAmongPruningNodes(s)
+	mayLeaveTogether := func(v, peer Validator) bool {
+		isHeld := slices.ContainsFunc(holders, func(h Validator) bool { return h.Name == peer.Name })
+		return archives[v.Name] && archives[peer.Name] && peer.host() == v.host() && peer.mayHaveLocalVolume() && !isHeld
+	}
+
+	for _, v := range s.Validators {
+		if !v.PodRunning || !v.mayHaveLocalVolume() {
+			continue
+		}
+
+		keepsCopy := func(peer Validator) bool { return peer.PodRunning && !mayLeaveTogether(v, peer) }
+		gaps := archive.PlanDeletion(s.deletion([]string{v.Name}, keepsCopy))
+		if len(gaps) == 0 {
+			continue
+		}
+
+		holders = append(holders, v)
+		if v.Placement.Host.IsDraining() {
+			a.holdDrain(s, v, s.heldCopyObstacle(v, gaps[0]))
+		}
+	}
+
+	return holders
+}
+
+func archivesAmongPruningNodes(s *State) map[string]bool {
+	archives := map[string]bool{}
+	nodes := topology.Validators(s.Spec)
+	for _, v := range nodes {
+		if v.KeepBlocks == 0 {
+			archives[v.Name] = true
+		}
+	}
+
+	if len(archives) == len(nodes) {
+		return nil
+	}
+	return archives
+}
+
+func (s *State) heldCopyObstacle(v Validator, gap archive.Gap) obstacle {
+	o := s.lastCopyObstacle(v, gap)
+	o.cause += ", and its volume may end with the host"
+	o.remedy += " on another host. " + adviseAcceptingRisk
+
+	return o
+}
+
+// holdLastCopy takes a node out of the usual budgets, and gives it one that admits no eviction.
+func (b *Budget) holdLastCopy(v Validator) {
+	isNode := func(name string) bool { return name == v.Name }
+
+	switch {
+	case b.IsClosed: // it holds all pods
+		return
+	case slices.Contains(b.Critical, v.Name):
+		b.Critical = slices.DeleteFunc(b.Critical, isNode)
+	case slices.Contains(b.Drained, v.Name):
+		b.Drained = slices.DeleteFunc(b.Drained, isNode)
+	case b.protects(v.Name):
+		b.NonCritical--
+		if !v.PodReady { // Kubernetes no longer counts it against the shared budget
+			b.MaxUnavailable--
+		}
+		b.MaxUnavailable = min(max(0, b.MaxUnavailable), b.NonCritical)
+	}
+
+	b.LastCopies = append(b.LastCopies, v.Name)
+}

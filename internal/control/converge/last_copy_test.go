@@ -1,0 +1,129 @@
+package converge_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/internal/control/hosts"
+	"github.com/posnet/posnet/node/rpc/message"
+)
+
+// defaultLoop is like movingLoop, without any setting of replaceOnDrain.
+func defaultLoop(stakes ...uint64) *loop {
+	l := movingLoop(stakes...)
+	l.ReplacesOnDrain = false
+	l.Spec.Validators = l.Stored.Spec.Validators
+
+	return l
+}
+
+func (l *loop) keepAllBlocks() {
+	l.Spec.Storage.KeepBlocks = new(int64(0))
+	for i := range l.Validators {
+		l.Validators[i].OldestBlock = 1
+	}
+}
+
+func TestBudgetHoldsOnlyTheLastCopy(t *testing.T) {
+	single, withFullNode := []uint64{9}, []uint64{9, 0}
+	twoArchives := func(l *loop) {
+		l.makeArchive("a", 1)
+		l.makeArchive("b", 1)
+	}
+	onOneHost := func(l *loop) { l.placeOf("b").Host = l.placeOf("a").Host }
+	both := func(first, second func(*loop)) func(*loop) {
+		return func(l *loop) {
+			first(l)
+			second(l)
+		}
+	}
+
+	for name, tt := range map[string]struct {
+		stakes []uint64
+		change func(*loop)
+		held   string
+	}{
+		"the only node":          {single, noChange, "a"},
+		"it is not ready":        {single, func(l *loop) { l.node("a").Online, l.node("a").PodReady = false, false }, "a"},
+		"its volume is unread":   {single, func(l *loop) { l.placeOf("a").Volume = hosts.UnknownVolume }, "a"},
+		"the network is paused":  {single, func(l *loop) { l.Spec.Paused = true }, "a"},
+		"it is suspended":        {single, func(l *loop) { l.Spec.Hibernate = true }, ""},
+		"a network disk":         {single, func(l *loop) { l.placeOf("a").Volume = hosts.MovableVolume }, ""},
+		"its pod does not run":   {single, func(l *loop) { takeDown(l.node("a")) }, ""},
+		"the user takes it":      {single, func(l *loop) { l.Spec.Disruption.ReplaceOnDrain = new(false) }, ""},
+		"there are no budgets":   {single, func(l *loop) { l.LacksBudgets = true }, ""},
+		"a full node has a copy": {withFullNode, (*loop).keepAllBlocks, ""},
+		"but is down":            {withFullNode, func(l *loop) { takeDown(l.node("b")) }, "a"},
+
+		"all keep all blocks":   {four, (*loop).keepAllBlocks, ""},
+		"two of them on a host": {four, both((*loop).keepAllBlocks, onOneHost), ""},
+		"the others lack one":   {four, func(l *loop) { l.beginOthersAt(4002, &message.Backfill{}) }, "a"},
+		"or only its events":    {four, func(l *loop) { l.executeOthersFrom(4002) }, ""},
+		"the only archive":      {four, func(l *loop) { l.makeArchive("a", 1) }, "a"},
+		"it is a full node":     {[]uint64{0, 9, 9, 9, 9}, func(l *loop) { l.makeArchive("a", 1) }, "a"},
+		"it is critical":        {critical, func(l *loop) { l.makeArchive("a", 1) }, "a"},
+		"two archives":          {four, twoArchives, ""},
+		"on the same host":      {four, both(twoArchives, onOneHost), "a"},
+	} {
+		l := defaultLoop(tt.stakes...)
+		tt.change(l)
+		l.step()
+		a := l.stepAfter(15 * time.Second)
+
+		b := a.Budget
+		if got := strings.Join(b.LastCopies, " "); got != tt.held {
+			t.Errorf("%s: the budget holds %q", name, got)
+		}
+		if isReported := strings.Contains(fmt.Sprint(a.BlockedDrains), "replaceOnDrain to false"); isReported != (tt.held == "a") {
+			t.Errorf("%s: the blocked drains are %v", name, a.BlockedDrains)
+		}
+
+		unshared := slices.Concat(b.Critical, b.Drained, b.LastCopies)
+		if !b.CoversFullNodes {
+			unshared = append(unshared, b.FullNodes...)
+		}
+		slices.Sort(unshared)
+		if len(slices.Compact(unshared))+b.NonCritical != len(l.Validators) || b.MaxUnavailable > b.NonCritical {
+			t.Errorf("%s: the budget %+v does not add up", name, b)
+		}
+	}
+}
+
+func TestLastCopyLeavesTheOtherPodsEvictable(t *testing.T) {
+	for name, tt := range map[string]struct {
+		stakes []uint64
+		change func(*loop)
+		want   converge.Budget
+	}{
+		"a healthy network":        {four, noChange, converge.Budget{NonCritical: 3, MaxUnavailable: 1}},
+		"the archive is not ready": {four, func(l *loop) { l.node("a").PodReady = false }, converge.Budget{NonCritical: 3}},
+		"its host has lost a peer": {seven, func(l *loop) {
+			l.placeOf("b").Host = l.placeOf("a").Host
+			evict(l.node("b"))
+		}, converge.Budget{NonCritical: 6}},
+		"it is critical": {critical, func(l *loop) { l.Spec.Disruption.AllowQuorumLoss = new(false) },
+			converge.Budget{NonCritical: 3, MaxUnavailable: 1}},
+	} {
+		l := defaultLoop(tt.stakes...)
+		l.makeArchive("a", 1)
+		tt.change(l)
+
+		tt.want.LastCopies = []string{"a"}
+		if got := *l.step().Budget; fmt.Sprint(got) != fmt.Sprint(tt.want) {
+			t.Errorf("%s: got %+v", name, got)
+		}
+	}
+}
+
+func TestLastCopyOnAnOpenHostIsNoIssue(t *testing.T) {
+	l := defaultLoop(9)
+	l.placeOf("a").Host.Taints = nil
+
+	if a := l.step(); len(a.Budget.LastCopies) != 1 || !a.IsAtRest() {
+		t.Errorf("got %+v", a)
+	}
+}
