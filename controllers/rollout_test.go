@@ -192,7 +192,7 @@ func TestVolumeExpansion(t *testing.T) {
 	class := &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{GenerateName: "grows-"}, Provisioner: "example.com/disks", AllowVolumeExpansion: new(bool)}
 	*class.AllowVolumeExpansion = true
 	r.create(class)
-	r.apply("alpha", twoValidators+idleBuilder+"  storage: {storageClassName: "+class.Name+"}\n")
+	r.apply("alpha", twoValidators+idleBuilder+"  storage: {size: 1Gi, storageClassName: "+class.Name+"}\n")
 	r.awaitReady("alpha")
 	before := r.pods("alpha")
 	for _, step := range []struct{ edit, want string }{{"3Gi", "3Gi"}, {"2Gi", "3Gi"}, {"4Gi", "4Gi"}} {

@@ -78,7 +78,7 @@ func newHibernatedVolume(t *testing.T) *testEnv {
 	}
 	r.create(class)
 
-	r.apply("alpha", singleValidator+idleBuilder+"  hibernate: true\n  storage: {storageClassName: "+class.Name+"}\n")
+	r.apply("alpha", singleValidator+idleBuilder+"  hibernate: true\n  storage: {size: 1Gi, storageClassName: "+class.Name+"}\n")
 	r.awaitRequest("1Gi")
 	return r
 }

@@ -33,10 +33,10 @@ func TestImmutableFields(t *testing.T) {
 		"no change":          {"", "", ""},
 		"mutable fields":     {"", "builder: {when: 'true'}\nconsensus: {proposeTimeout: 1s}\nimage: x\nhibernate: true\npaused: true\ntemplate: {labels: {a: b}}\ndisruption: {allowQuorumLoss: false}\nconsole: {enabled: true}", ""},
 		"deletion policy":    {"", "storage: {whenDeleted: Delete}", ""},
-		"explicit defaults":  {"", "storage: {size: 1Gi}\nfaucet: {enabled: true}\nledger: {blockReward: 1}", ""},
+		"explicit defaults":  {"", "storage: {size: 10Gi}\nfaucet: {enabled: true}\nledger: {blockReward: 1}", ""},
 		"an equivalent size": {"storage: {size: 1Gi}", "storage: {size: 1024Mi}", ""},
 		"a larger size":      {"storage: {size: 1Gi}", "storage: {size: 2Gi}", ""}, // volumes grow
-		"a smaller size":     {"storage: {size: 2Gi}", "", ""},                     // for new volumes
+		"a smaller size":     {"storage: {size: 20Gi}", "", ""},                    // for new volumes
 		"another class":      {"storage: {storageClassName: fast}", "storage: {storageClassName: slow}", ""},
 		"class removed":      {"storage: {storageClassName: fast}", "", ""},
 		"class added":        {"", "storage: {storageClassName: fast}", ""},

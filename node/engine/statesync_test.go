@@ -102,7 +102,7 @@ func TestStrandedArchive(t *testing.T) {
 				advanceTime(8 * time.Second)
 
 				s, err := w.nodes[3].Status(t.Context())
-				if err != nil || !s.Archive.IsStranded() || !strings.Contains(s.NotReadyReason, "archive lacks blocks 6 to 25") {
+				if err != nil || !s.Archive.IsStranded() || !strings.Contains(s.NotReadyReason, "lacks blocks 6 to 25") {
 					t.Fatalf("the archive is %+v, and not ready because %q: %v", s.Archive, s.NotReadyReason, err)
 				}
 

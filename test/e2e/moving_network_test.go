@@ -232,6 +232,10 @@ func (d *keptData) readBlocks(ctx context.Context, c *client.Client, keep uint64
 		return err
 	}
 
+	if keepsAll := keep == 0; keepsAll {
+		keep = status.Height
+	}
+
 	for start := status.Height - min(keep, status.Height); start < status.Height; {
 		page, err := c.Blocks(ctx, client.BlocksArgs{Start: int64(start), Limit: message.MaxBlocks})
 		if err != nil {

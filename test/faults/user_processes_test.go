@@ -111,7 +111,7 @@ func startNodes(u *user, names []string) {
 		case wasStoppedByFault && strings.Contains(out.stderr, "a fault stops"):
 			u.model.stopped[name] = true
 		case !isInManifest, out.exitCode < 0 && mayWait:
-		case strings.Contains(out.stderr, "archive") && u.model.isStranded(u.look(), name):
+		case strings.Contains(out.stderr, "lacks blocks") && u.model.isStranded(u.look(), name):
 		case strings.Contains(out.stderr, "volume") && u.model.full[name]:
 		case out.exitCode != 0:
 			u.t.Fatal(out)

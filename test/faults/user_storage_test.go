@@ -154,7 +154,7 @@ func growChain(u *user, goal uint64) {
 
 func (c *checker) archivesExplainGaps(v view) error {
 	for name, node := range v.nodes {
-		if c.model.isStranded(v, name) && (node.Ready || !strings.Contains(node.NotReadyReason, "archive")) {
+		if c.model.isStranded(v, name) && (node.Ready || !strings.Contains(node.NotReadyReason, "lacks blocks")) {
 			return fmt.Errorf("no node has block %d for %s, which says %q", node.Height+1, name, node.NotReadyReason)
 		}
 	}

@@ -21,7 +21,7 @@ func TestReadinessWithStrandedArchive(t *testing.T) {
 	}{
 		"network":               {stake: 1, earliest: 51},
 		"another node":          {awaited: "alice", stake: 10, earliest: 51},
-		"the archive":           {awaited: "keeper", stake: 1, earliest: 51, failure: "archive lacks blocks 6 to 50"},
+		"the archive":           {awaited: "keeper", stake: 1, earliest: 51, failure: "node lacks blocks 6 to 50"},
 		"the quorum needs it":   {stake: 10, earliest: 51, failure: "the chain is halted"},
 		"a node has the blocks": {awaited: "keeper", stake: 1, earliest: 6, waits: true},
 	} {

@@ -105,6 +105,7 @@ func DevManifest(dir string, reset bool) (*v1alpha1.PosNetwork, error) {
 	m.Name = builtin.Name
 	m.Spec.API = builtin.Spec.API // --allowed-hosts applies to one run
 	m.Spec.Hibernate = false
+	m.Spec.Storage.Size = builtin.Spec.Storage.Size // it has no effect here, so an earlier default is no kept setting
 	if hasOldDefault(d, m) {
 		m.Spec.Storage.KeepBlocks = builtin.Spec.Storage.KeepBlocks
 	}
