@@ -35,6 +35,13 @@ func TestEndings(t *testing.T) {
 	t.Parallel()
 
 	const withContext = `(name, timeout, run) => test(name, timeout ? { timeout } : {}, run)`
+
+	// Without a shell, as on Windows, Node deletes the directory.
+	withoutShell := nodeTest
+	withoutShell.requires += `const fs = require("node:fs"), { existsSync } = fs;
+		fs.existsSync = (path) => path !== "/bin/sh" && existsSync(path);
+		require("node:module").syncBuiltinESMExports();`
+
 	for name, c := range map[string]struct {
 		runner     runner
 		hook, test string
@@ -42,6 +49,8 @@ func TestEndings(t *testing.T) {
 		"node":   {nodeTest, "", withContext},
 		"vitest": {vitest, "", withContext},
 		"jest":   {jest, "afterEach(testing.closeNetworks);", `(name, timeout, run) => test(name, () => run(), timeout)`},
+
+		"node without a shell": {withoutShell, "", withContext},
 	} {
 		for ending, count := range map[string]int{"tests": 10, "exit": 1, "SIGINT": 1, "SIGKILL": 1} {
 			t.Run(name+" "+ending, func(t *testing.T) {
