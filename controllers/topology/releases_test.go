@@ -121,6 +121,11 @@ func checkSameFiles(t *testing.T, n *v1alpha1.PosNetwork, source, sample string)
 		t.Fatal(err)
 	}
 
+	// Up to 0.8.0, this limit is the default. A cluster has stored it, and a user who wants it writes it.
+	if *n.Spec.Storage.KeepBlocks == 0 && strings.Contains(string(want), `"keepBlocks": 100000`) {
+		n.Spec.Storage.KeepBlocks = new(int64(100_000))
+	}
+
 	if got := encode(t, namedInput(n)); got != string(want) {
 		t.Errorf("the topology is\n%s\nbut the release made\n%s", got, want)
 	}

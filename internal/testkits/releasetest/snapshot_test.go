@@ -3,9 +3,11 @@ package releasetest
 import (
 	"bytes"
 	"fmt"
-	"regexp"
+	"os"
 	"testing"
 
+	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -33,7 +35,6 @@ func TestSnapshotWithStakingIsRestored(t *testing.T) {
 	})
 }
 
-// The checksum covers the accounts and their block.
 func TestSnapshotIsSavedAsByTheRelease(t *testing.T) {
 	needsProgram(t)
 
@@ -41,12 +42,22 @@ func TestSnapshotIsSavedAsByTheRelease(t *testing.T) {
 		address := f.startAlone("false")
 		f.dial(address, f.status.Height)
 
-		checksum := regexp.MustCompile(`"checksum":"\w+"`)
 		saved := f.posnet("snapshot", "save", "saved", "--url", address)
-		if want := checksum.Find(f.read("snapshot.yaml")); want == nil || !bytes.Contains(saved, want) {
-			f.Errorf("the snapshot lacks %s:\n%s", want, saved)
+		f.must(os.WriteFile(f.path("again.yaml"), saved, 0o600))
+
+		want := f.loadSnapshot("snapshot.yaml")
+		want.Time = want.Time.RoundUp() // up to 0.8.0, it has nanoseconds
+		if got := f.loadSnapshot("again.yaml").Encode(); !bytes.Equal(got, want.Encode()) {
+			f.Errorf("the snapshot is\n%s\nwant\n%s", got, want.Encode())
 		}
 	})
+}
+
+func (f *fixture) loadSnapshot(file string) *genesis.Snapshot {
+	objects, err := manifest.LoadObjects([]string{f.path("restored.yaml"), f.path(file)})
+	f.must(err)
+
+	return objects.Snapshots["saved"]
 }
 
 func TestTamperedSnapshotIsRejected(t *testing.T) {
