@@ -94,7 +94,7 @@ func (v networkValidator) ValidateUpdate(_ context.Context, old, updated object)
 		errs = slices.DeleteFunc(errs, func(e *field.Error) bool { return strings.HasPrefix(e.Field, "spec.ledger.accounts") })
 	}
 
-	warnings := slices.Concat(resetWarnings(was, n), afterSnapshotWarnings(was, n), classWarnings(was, n), v.specWarnings(&n.Spec))
+	warnings := slices.Concat(resetWarnings(was, n), classWarnings(was, n), v.specWarnings(&n.Spec))
 	if len(errs) == 0 {
 		for _, w := range speclimits.Warnings(&n.Spec) {
 			warnings = append(warnings, w.Message)
