@@ -309,7 +309,8 @@ type TestedNetwork struct {
 	StakeHeight int64 `json:"stakeHeight,omitempty"`
 
 	// termTime is the time of the last block at which the final check waited for stakeHeight, or for
-	// the end of a jail term. It is also the last time at which it waited only for a command.
+	// the end of a jail term. It is also the last time at which it waited only for a command, or at which a
+	// node was replaying the chain. The time limits count from there.
 	// +optional
 	TermTime *metav1.MicroTime `json:"termTime,omitempty"`
 }

@@ -90,6 +90,15 @@ func AcknowledgedHeight(n *v1alpha1.PosNetwork) uint64 {
 	return height
 }
 
+// Heights returns those of the nodes in a status, by name.
+func Heights(nodes []v1alpha1.ValidatorStatus) map[string]uint64 {
+	heights := map[string]uint64{}
+	for _, v := range nodes {
+		heights[v.Name] = uint64(v.Height)
+	}
+	return heights
+}
+
 // Node is the state of one validator or full node.
 type Node struct {
 	Name    string

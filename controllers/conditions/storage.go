@@ -7,7 +7,6 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/protocol/archive"
 )
 
@@ -15,17 +14,6 @@ var archiveReasons = map[archive.Kind]string{archive.Behind: "ArchiveBehind", ar
 
 // maxStorageEntries keeps the message readable if all nodes of a large network have the same issue.
 const maxStorageEntries = 3
-
-func lastHeights(previous []v1alpha1.ValidatorStatus) map[string]uint64 {
-	heights := map[string]uint64{}
-	for _, v := range previous {
-		heights[v.Name] = uint64(v.Height)
-	}
-	return heights
-}
-
-// Heights returns those of the nodes in a status, by name.
-func Heights(nodes []v1alpha1.ValidatorStatus) map[string]uint64 { return lastHeights(nodes) }
 
 func storageLow(e *evaluation) metav1.Condition {
 	var nodes []archive.Node

@@ -1097,7 +1097,8 @@ spec:
                     description: termTime is the time of the last block at which the
                       final check waited for stakeHeight, or for the end of a jail
                       term. It is also the last time at which it waited only for a
-                      command.
+                      command, or at which a node was replaying the chain. The time
+                      limits count from there.
                     format: date-time
                     type: string
                   time:

@@ -7,9 +7,11 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/devnet/internal/supervisor"
 	"github.com/posnet/posnet/devnet/watch"
 	"github.com/posnet/posnet/internal/control/livefault"
+	"github.com/posnet/posnet/internal/protocol/catchup"
 )
 
 // wipeReportInterval limits the lines of progress. A wipe of a short chain prints none.
@@ -102,7 +104,8 @@ func (c *wipeCommand) awaitRestored(ctx context.Context, a livefault.Admission) 
 	c.shownAt = time.Now()
 
 	waiting := "the nodes were not polled"
-	for deadline := time.Now().Add(supervisor.ReadyTimeout); time.Now().Before(deadline) && d.pause(ctx); {
+	deadline := catchup.NewDeadline(supervisor.ReadyTimeout, time.Now())
+	for !deadline.IsOver(time.Now()) && d.pause(ctx) {
 		network, err := d.stepInTurn(ctx)
 		if d.network.State().History() != c.history {
 			return errChainReplaced
@@ -114,9 +117,10 @@ func (c *wipeCommand) awaitRestored(ctx context.Context, a livefault.Admission) 
 			return err
 		}
 
+		deadline.Observe(conditions.Heights(network.Status.ValidatorStatuses), time.Now())
 		if c.blocks.IsFetching() {
 			c.show(waiting)
-			deadline = time.Now().Add(supervisor.ReadyTimeout)
+			deadline.Restart(time.Now())
 		}
 	}
 	return fmt.Errorf("the data is deleted, but %s: see %s", waiting, d.Journal.InDir("logs", d.Name))

@@ -21,7 +21,7 @@ import (
 const (
 	// faultPollInterval is shorter than the shortest fault.
 	faultPollInterval = 250 * time.Millisecond
-	// podTimeout limits the wait for a new pod, with a new volume and the blocks on it.
+	// podTimeout limits the wait for a new pod, with a new volume. It begins again while a node catches up.
 	podTimeout = 10 * time.Minute
 	// maxStoreAttempts limits the retries after conflicts. The operator writes the status every few seconds.
 	maxStoreAttempts = 10
@@ -232,7 +232,7 @@ func (f clusterFaults) Wipe(ctx context.Context, fault string, o livefault.WipeO
 		return status, err
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, podTimeout)
+	ctx, cancel := withCatchUpTimeout(ctx, podTimeout, context.DeadlineExceeded)
 	defer cancel()
 
 	var replacements []string
@@ -313,7 +313,7 @@ func (f clusterFaults) Clear(ctx context.Context, faults livefault.Selection) er
 
 // awaitOnline waits until validators have started again.
 func (f clusterFaults) awaitOnline(ctx context.Context, names []string) error {
-	ctx, cancel := context.WithTimeout(ctx, podTimeout)
+	ctx, cancel := withCatchUpTimeout(ctx, podTimeout, context.DeadlineExceeded)
 	defer cancel()
 
 	return f.cluster.pollNetwork(ctx, f.progress, func(n *v1alpha1.PosNetwork) (string, error) {

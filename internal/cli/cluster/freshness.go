@@ -86,7 +86,7 @@ func (c *cluster) pollNetwork(ctx context.Context, progress func(string), check 
 			return stale.Error(), nil
 		}
 		if ctx.Err() != nil { // the pods may not have been read
-			return "", usage.Unknown(ctx.Err())
+			return "", usage.Unknown(context.Cause(ctx))
 		}
 		return check(n)
 	})

@@ -58,7 +58,7 @@ func newReplace(c *cluster) *cobra.Command {
   kubectl posnet replace quickstart --host worker2 --accept-risk`,
 		Args: r.checkArgs,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			ctx, cancel := context.WithTimeout(cmd.Context(), timeout)
+			ctx, cancel := withCatchUpTimeout(cmd.Context(), timeout, context.DeadlineExceeded)
 			defer cancel()
 
 			var printErr error
@@ -78,7 +78,7 @@ func newReplace(c *cluster) *cobra.Command {
 	flags.BoolVar(&r.request.AcceptRisk, "accept-risk", false,
 		"confirm that an unreachable host is shut down, that the validator may sign conflicting votes, and that blocks and events may be lost")
 	flags.StringVar(&r.request.Host, "host", "", "replace all validators and full nodes of this host (a Node of Kubernetes)")
-	flags.DurationVar(&timeout, "timeout", 10*time.Minute, "time to wait for the new pods and their blocks")
+	flags.DurationVar(&timeout, "timeout", 10*time.Minute, "time to wait for the new pods; it begins again while a node catches up")
 	usage.CompleteFlag(cmd, "host", usage.Complete(c.names("get", "nodes")))
 	return cmd
 }
