@@ -52,6 +52,8 @@ var safetyRules = []string{
 
 	// On a laptop, a validator's process starts, stops or restarts, its data is wiped, and its lost keys are given up.
 	"devnet/internal/lifecycle",
+	// A revert spares the work of other test processes.
+	"devnet/internal/commands/test_processes.go",
 	// A changed configuration needs a restart.
 	"devnet/internal/plan/rollout.go",
 	// A network or a node is ready, or has reached the height of --until.

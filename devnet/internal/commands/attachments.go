@@ -9,54 +9,18 @@ import (
 	"github.com/posnet/posnet/internal/localnet"
 )
 
-// overlapWarning is no error, because suites that only read pass in parallel processes. To let the processes take turns
-// would also fail such suites, whose runners limit the time of a hook.
-const overlapWarning = "several test processes use this network at once, and a revert of one undoes the work of the others: " +
-	"run one at a time (go test -p 1, pytest without -n, node --test --test-concurrency=1, vitest --no-file-parallelism, " +
-	"jest --runInBand), or run the tests without posnet up, so that each process starts its own network"
-
-// helperList has the helpers for tests that are attached to the network. It is safe for concurrent use.
+// helperList has the processes whose helpers for tests are attached to the network. It is safe for concurrent use.
 type helperList struct {
-	mu      sync.Mutex
-	helpers []*attachedHelper
+	mu        sync.Mutex
+	processes testProcesses
 }
 
-type attachedHelper struct {
-	process    string
-	hasOverlap bool // the network was reverted while another process was attached, too
-}
-
-func (l *helperList) add(process string) *attachedHelper {
+// with calls f while no helper attaches or detaches.
+func (l *helperList) with(f func(*testProcesses)) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
-	h := &attachedHelper{process: process}
-	l.helpers = append(l.helpers, h)
-	return h
-}
-
-func (l *helperList) remove(h *attachedHelper) (hasOverlap bool) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-
-	l.helpers = slices.DeleteFunc(l.helpers, func(other *attachedHelper) bool { return other == h })
-	return h.hasOverlap
-}
-
-// noteRevert reports whether this revert or an earlier one may have undone the work of an attached process, and whether it is the first.
-func (l *helperList) noteRevert() (hasOverlap, isFirst bool) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-
-	hadOverlap := slices.ContainsFunc(l.helpers, func(h *attachedHelper) bool { return h.hasOverlap })
-	if !slices.ContainsFunc(l.helpers, func(h *attachedHelper) bool { return h.process != l.helpers[0].process }) {
-		return hadOverlap, false
-	}
-
-	for _, h := range l.helpers {
-		h.hasOverlap = true
-	}
-	return true, !hadOverlap
+	f(&l.processes)
 }
 
 // attachmentDriver lets the network end as the suites that share it have found it. They end in any order, and one must not
@@ -83,17 +47,19 @@ func (d *attachmentDriver) attach(
 	if a.IsSuite {
 		found, result.Warnings = d.beginSuite(ctx)
 	}
-	helper := d.checkpoints.helpers.add(a.Process)
+	helpers := &d.checkpoints.helpers
+	helpers.with(func(p *testProcesses) { p.add(a) })
 
 	return result, func(departure localnet.Departure) (result localnet.AttachmentResult) {
-		if a.IsSuite {
-			if err := d.endSuite(found, departure); err != nil {
-				result.Error = fmt.Sprintf("the network has not gone back to its state before the tests: %v", err)
-			}
+		defer helpers.with(func(p *testProcesses) { p.remove(a) })
+		if !a.IsSuite {
+			return result
 		}
 
-		if d.checkpoints.helpers.remove(helper) {
-			result.Warnings = []string{overlapWarning}
+		helpers.with(func(p *testProcesses) { p.endSuite(a, departure) })
+		if err := d.endSuite(found, departure); err != nil {
+			result.Error = fmt.Sprintf("the network has not gone back to its state before the tests: %v", err)
+			d.checkpoints.Journal.Notice(d.checkpoints.Name, result.Error) // a test program may ignore the result
 		}
 		return result
 	}
@@ -131,10 +97,10 @@ func (d *attachmentDriver) endSuite(found *origin, departure localnet.Departure)
 	// No process waits for the end of a lost suite, so a revert could undo the work of the next command.
 	oldest := slices.IndexFunc(origins, func(o *origin) bool { return o.hasTurns })
 	if oldest >= 0 && departure != localnet.DepartureLost {
-		if _, err := d.checkpoints.Revert(ctx, origins[oldest].Name); err != nil {
-			return err
+		name := origins[oldest].Name
+		if _, err := d.checkpoints.revertIf(ctx, name, (*testProcesses).checkFinalRevert); err != nil {
+			return fmt.Errorf("checkpoint %s: %w", name, err)
 		}
-		d.checkpoints.noteOverlap()
 	}
 
 	for _, o := range origins {

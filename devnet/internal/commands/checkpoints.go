@@ -95,7 +95,14 @@ func (d *checkpointDriver) awaitVoters(t *turn, moment *lifecycle.CheckpointMome
 	}
 }
 
-func (d *checkpointDriver) Revert(ctx context.Context, name string) (restored localnet.CheckpointResult, err error) {
+func (d *checkpointDriver) Revert(ctx context.Context, name string) (localnet.CheckpointResult, error) {
+	return d.revertIf(ctx, name, (*testProcesses).checkRevert)
+}
+
+// revertIf reverts unless check objects. No test process can attach between the two.
+func (d *checkpointDriver) revertIf(
+	ctx context.Context, name string, check func(*testProcesses) error,
+) (restored localnet.CheckpointResult, err error) {
 	t, err := d.turns.take(ctx, toReplaceChain)
 	if err != nil {
 		return restored, err
@@ -104,7 +111,11 @@ func (d *checkpointDriver) Revert(ctx context.Context, name string) (restored lo
 
 	abandoned := d.network.State().Manifest
 	err = d.faults.forgetAfter(func() (err error) {
-		restored.Checkpoint, err = d.network.Revert(name)
+		d.helpers.with(func(p *testProcesses) {
+			if err = check(p); err == nil {
+				restored.Checkpoint, err = d.network.Revert(name)
+			}
+		})
 		return err
 	})
 	if err != nil {
@@ -113,9 +124,7 @@ func (d *checkpointDriver) Revert(ctx context.Context, name string) (restored lo
 	t.release(theFaults | theConfirmation) // the user may have to stop a node that does not become ready
 
 	d.Journal.Report(d.Name, fmt.Sprintf("reverted to checkpoint %s at height %d", name, restored.Height))
-	if _, isOfTest := localnet.Host(ctx); isOfTest { // a test reverts in order to undo its settings
-		restored.Warnings = d.noteOverlap()
-	} else {
+	if _, isOfTest := localnet.Host(ctx); !isOfTest { // a test reverts in order to undo its settings
 		restored.Warnings = d.describeUndoneEdits(abandoned)
 	}
 
@@ -123,20 +132,6 @@ func (d *checkpointDriver) Revert(ctx context.Context, name string) (restored lo
 		return restored, fmt.Errorf("the network is back at checkpoint %s, but %w", name, err)
 	}
 	return restored, nil
-}
-
-// noteOverlap warns if test processes undo each other's work. posnet up also shows that, because a runner may hide the
-// output of the test that has reverted.
-func (d *checkpointDriver) noteOverlap() []string {
-	hasOverlap, isFirst := d.helpers.noteRevert()
-	if isFirst {
-		d.Journal.Notice(d.Name, overlapWarning)
-	}
-
-	if !hasOverlap {
-		return nil
-	}
-	return []string{overlapWarning}
 }
 
 // describeUndoneEdits warns if the network no longer matches a manifest that the user may have edited.

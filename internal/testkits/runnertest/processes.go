@@ -6,16 +6,17 @@ import (
 )
 
 // twoProcesses runs its arguments twice, so that the runs overlap. The first prepares the till, and waits until the second has
-// attached. The second waits until the first has ended. Each runs MEETING after its preparation.
+// attached and paid. The second waits until the first has ended, and looks for its payment. Each runs MEETING after its preparation.
 const twoProcesses = `
 await='await() { until [ -e "$1" ] || [ -e ended ]; do sleep 0.1; done; }'
 eval "$await"
-(ROLE=first MEETING="$await; touch prepared; await attached" "$@" && touch passed; touch ended) &
+(ROLE=first MEETING="$await; touch prepared; await attached" "$@" >first.log 2>&1 || touch failed; touch ended) &
 await prepared
-ROLE=second MEETING="$await; touch attached; await ended" "$@" || rm -f passed
+ROLE=second MEETING="$await; posnet mint label:second 7; touch attached; await ended; posnet balance label:second >balance" "$@"
 touch attached
 wait
-[ -e passed ] && posnet balance label:till -o json | grep -Eq '"balance": ?0\b' && echo "both have passed, and left no tokens"
+cat first.log
+[ -e failed ] && grep -q "several test processes" first.log && grep -qx 7 balance && echo "the first has failed, and spared the second"
 `
 
 // InTwoProcesses returns the command that plays a situation with HasTwoProcesses under "posnet up --".
@@ -24,10 +25,7 @@ func InTwoProcesses(command ...string) []string {
 }
 
 func checkTwoProcesses(t *testing.T, output string) {
-	if !strings.Contains(output, "\nboth have passed, and left no tokens\n") {
-		t.Errorf("a process has failed, or the chain has not gone back:\n%s", output)
-	}
-	if !strings.Contains(output, "several test processes") {
-		t.Errorf("nothing warns of the second process:\n%s", output)
+	if !strings.Contains(output, "the first has failed, and spared the second\n") {
+		t.Errorf("a process has undone the payment of another, or has not reported the overlap:\n%s", output)
 	}
 }

@@ -53,7 +53,7 @@ var Situations = []Situation{
 	{Name: "readers"},
 	// The second run finds the chain as the first one has found it.
 	{Name: "attached", IsAttached: true},
-	// The checks of two processes only read. They pass with a warning, and the chain goes back after the last one.
+	// Two processes overlap. The first one fails, instead of reverting a payment of the second.
 	{Name: "processes", HasTwoProcesses: true},
 	// An application pays through the helper's client without a pause, while all tests pass. It gets no error.
 	{Name: "application"},
@@ -102,6 +102,7 @@ func (r Runner) Test(t *testing.T) {
 func (p Play) check(t *testing.T, r Result) {
 	if p.HasTwoProcesses {
 		checkTwoProcesses(t, r.Output)
+		return
 	}
 
 	isCheck := func(name string) bool { return strings.Contains(strings.ToLower(name), "check") }

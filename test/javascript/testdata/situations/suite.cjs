@@ -74,10 +74,10 @@ module.exports = (runner) => {
 
       // Without a suite's context, the tests undo their preparation themselves.
       async saveFound() {
-        if (isAttached && ROLE !== "second") await suite.network.checkpoint("found");
+        if (SITUATION === "attached") await suite.network.checkpoint("found");
       },
       async restoreFound() {
-        if (!isAttached || ROLE === "first") return;
+        if (SITUATION !== "attached") return;
 
         await suite.network.revert("found");
         await suite.network.deleteCheckpoint("found");
