@@ -1,7 +1,5 @@
 """Each test of pytest begins with the state that its own fixtures have prepared, in any order."""
 
-import re
-
 import pytest
 
 # Each fixture pays another power of two, so a balance shows which of them have an effect.
@@ -106,12 +104,14 @@ def test_one_setup(reverting_network, database): assert setups == ["database"]
 @pytest.mark.parametrize("run", [1, 2])
 def test_payment_stays(reverting_network, hidden_payment, run):
     assert reverting_network.client.balance("label:shop") == 1
+
+def test_payment_ends(reverting_network): assert reverting_network.client.balance("label:shop") == 0
 """
 
 
 def test_empty_blocks_repeat_no_unrelated_fixture(pytester):
     pytester.makepyfile(GROWING_CHAIN)
-    pytester.runpytest_subprocess("-v", "-p", "no:randomly").assert_outcomes(passed=5)
+    pytester.runpytest_subprocess("-v", "-p", "no:randomly").assert_outcomes(passed=6)
 
 
 READERS = """
@@ -186,24 +186,60 @@ def module_fetches_network(request): sell(request.getfixturevalue("prepared_netw
 @pytest.fixture(scope="session")
 def session_fetches_network(request): sell(request.getfixturevalue("prepared_network"))
 
+@pytest.fixture(scope="module")
+def fetches_fetcher(request): request.getfixturevalue("module_fetches_sale")
+
+@pytest.fixture(scope="module")
+def fetches_only_the_network(request): return request.getfixturevalue("prepared_network")
+
+@pytest.fixture(scope="module")
+def sells_through_fetcher(fetches_only_the_network): sell(fetches_only_the_network)
+
 def till(network): return network.client.balance("label:till")
 
 def test_sale(FIXTURE, reverting_network): assert till(reverting_network) == 50
-def test_no_sale(reverting_network): print("till:", till(reverting_network))
-def test_sale_again(FIXTURE, reverting_network): print("till:", till(reverting_network))
+def test_no_sale(reverting_network): assert till(reverting_network) == 0
+def test_sale_again(FIXTURE, reverting_network): assert till(reverting_network) == 50
+def test_same_sale(FIXTURE, reverting_network): assert till(reverting_network) == 50
+def test_none_again(reverting_network): assert till(reverting_network) == 0
 """
 
 
 @pytest.mark.parametrize(
     "fixture",
-    ["sale", "function_fetches_sale", "module_fetches_sale", "module_fetches_network", "session_fetches_network"],
+    [
+        "sale",
+        "function_fetches_sale",
+        "module_fetches_sale",
+        "module_fetches_network",
+        "session_fetches_network",
+        "fetches_fetcher",
+        "sells_through_fetcher",
+    ],
 )
-def test_a_fetched_fixture_is_isolated_or_causes_a_warning(pytester, fixture):
+def test_a_fetched_fixture_is_isolated(pytester, fixture):
     pytester.makepyfile(FETCHING.replace("FIXTURE", fixture))
-    result = pytester.runpytest_subprocess("-s", "-W", "error", "-p", "no:randomly")
-    result.assert_outcomes(passed=3)
+    pytester.runpytest_subprocess("-v", "-W", "error", "-p", "no:randomly").assert_outcomes(passed=5)
 
-    output = result.stdout.str()
-    is_isolated = re.findall(r"till: (\d+)", output) == ["0", "50"]
-    has_warning = "getfixturevalue" in output
-    assert has_warning != is_isolated
+
+# No fixture that a test fetches here has to run, and a reader changes nothing.
+CACHED = """
+@pytest.fixture(scope="module")
+def fetches_sale(request): request.getfixturevalue("sale")
+
+@pytest.fixture(scope="module")
+def fetching_reader(request): return till(request.getfixturevalue("prepared_network"))
+
+def test_both(reverting_network, sale, fetches_sale, fetching_reader): assert fetching_reader == 50
+def test_only_the_fetcher(reverting_network, fetches_sale): assert till(reverting_network) == 50
+def test_only_the_reader(reverting_network, fetching_reader): assert fetching_reader == 0
+
+def test_reads_first(reverting_network, opening): assert opening == 0
+def test_reads_after_the_sale(reverting_network, sale, opening): assert opening == 50
+def test_reads_before_the_sale(reverting_network, opening, sale): assert (opening, till(reverting_network)) == (0, 50)
+"""
+
+
+def test_a_cached_fixture_sees_what_it_would_see_alone(pytester):
+    pytester.makepyfile(READERS.partition("def test_")[0] + CACHED)
+    pytester.runpytest_subprocess("-v", "-p", "no:randomly").assert_outcomes(passed=6)

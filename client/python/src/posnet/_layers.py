@@ -8,7 +8,9 @@ For example, a module's fixture funds a customer, and later a session's fixture 
 see the customer. Going back also undoes the shop, so that fixture runs a second time.
 
 A fixture that requests the network and changes nothing is a reader. Its value, such as a balance, holds only as long as
-the layer that it saw, so it is torn down with that layer.
+the layer that it saw, so it is torn down with that layer, or if a test needs it to see another one.
+
+Only arguments reveal what a fixture needs. So one that reaches the network with getfixturevalue runs for each test.
 """
 
 from __future__ import annotations
@@ -21,7 +23,6 @@ from typing import Any
 from ._address import Address
 from ._errors import PosnetError
 from ._node import Node
-from ._warnings import warn
 from ._writers import writes
 from .testing import Checkpoint, Network
 
@@ -130,10 +131,6 @@ class Layers:
         has_changed = self._state != earlier if depends else self._state.actions != earlier.actions
         has_seen_a_test = self.is_used and self._state.actions != self._saved_actions
 
-        is_permanent = has_changed and not depends and not self.is_used  # _count_kept keeps such a layer
-        if is_permanent:
-            _warn_of_order(fixture)
-
         if has_changed:
             self._push(fixture, request, plan)
         elif depends and has_seen_a_test:
@@ -142,11 +139,6 @@ class Layers:
             _track(self._stack[-1].readers, fixture, request)
 
         del self._unsaved[fixture]
-
-    def check_starter(self, fixture: Any) -> None:
-        """Warns if a fixture that has fetched the new network has also changed it. No layer has that change."""
-        if not self.network.is_closed and self._read_state().actions != self._saved_actions:
-            _warn_of_order(fixture)
 
     def _push(self, fixture: Any, request: Any, plan: Plan) -> None:
         """Saves the result of a fixture. If that has faults or waiting records, the fixture runs for each test."""
@@ -162,20 +154,36 @@ class Layers:
     def _depends(self, fixture: Any, plan: Plan) -> bool:
         return self.fixture in plan.needs.get(fixture, ())
 
-    def _count_kept(self, plan: Plan) -> int:
-        """Returns how many layers are what the fixtures of a test would build on a new network."""
+    def _expected_layers(self, plan: Plan) -> list[Any]:
+        """Returns the fixtures of a test that have added a layer or may add one, in the order of their setup."""
         stacked = [layer.fixture for layer in self._stack[1:]]
         lasting = [f for f in plan.needs if f.scope != "function" and self._depends(f, plan)]
-        expected = (f for f in lasting if f in stacked or f.cached_result is None)
+
+        return [f for f in lasting if f in stacked or f.cached_result is None]
+
+    def _end_misplaced_readers(self, plan: Plan) -> None:
+        """Tears down the readers of a test that have seen other layers than those which precede them in that test."""
+        order = list(plan.needs)
+        expected = self._expected_layers(plan)
+
+        for index, layer in enumerate(self._stack):
+            seen = [lower.fixture for lower in self._stack[1 : index + 1] if lower.fixture in expected]
+            for position, reader in enumerate(order):
+                if reader in layer.readers and seen != [f for f in order[:position] if f in expected]:
+                    reader.finish(layer.readers[reader])
+
+    def _count_kept(self, plan: Plan) -> int:
+        """Returns how many layers are what the fixtures of a test would build on a new network."""
+        expected = iter(self._expected_layers(plan))
 
         for index, layer in enumerate(self._stack):
             if not layer.is_reusable or not self._exists(layer.checkpoint):
                 return index
-            if layer.fixture in plan.needs and layer.plan.params(layer.fixture) != plan.params(layer.fixture):
+            if layer.fixture not in plan.needs or layer.plan.params(layer.fixture) != plan.params(layer.fixture):
                 return index
 
-            # A fixture that does not request the network may only have run while a record arrived. It stays.
-            must_match = index > 0 and self._depends(layer.fixture, layer.plan)
+            # A fixture can also pay through a client of its own. Then it has no place in the order.
+            must_match = index > 0 and self._depends(layer.fixture, plan)
             if must_match and next(expected, None) is not layer.fixture:
                 return index
 
@@ -184,6 +192,7 @@ class Layers:
     def restore(self, plan: Plan) -> None:
         """Runs before the fixtures of a test. After a reset, it tears down prepared_network, too."""
         _tear_down(self._unsaved)
+        self._end_misplaced_readers(plan)
 
         # A reader that has ended will run again, and can then precede a layer that seemed to fit.
         while len(self._stack) > self._count_kept(plan):
@@ -229,14 +238,6 @@ class Layers:
         """Deletes the checkpoints, which would outlast the tests on an attached network."""
         while self._stack:
             self._pop()
-
-
-def _warn_of_order(fixture: Any) -> None:
-    """Only arguments reveal which tests need a fixture. Undoing it for all others could break a suite that passes."""
-    warn(
-        f"the chain has changed during the fixture {fixture.argname}, so results can depend on the order of tests: "
-        "request that fixture and prepared_network as arguments, not with getfixturevalue"
-    )
 
 
 def _track(requests: dict[Any, Any], fixture: Any, request: Any) -> None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import threading
 import warnings
 from collections.abc import Callable, Generator, Iterator
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from typing import Any
 
 import pytest
@@ -87,6 +87,23 @@ def _requests_network(request: object) -> bool:
     return "prepared_network" in getattr(request, "fixturenames", ())
 
 
+@contextmanager
+def _noting_requests(request: Any) -> Iterator[set[str]]:
+    """Collects the names of the fixtures that a fixture passes to getfixturevalue during its setup."""
+    names: set[str] = set()
+    get_value = request.getfixturevalue
+
+    def note(argname: str) -> Any:
+        names.add(argname)
+        return get_value(argname)
+
+    request.getfixturevalue = note
+    try:
+        yield names
+    finally:
+        del request.getfixturevalue
+
+
 @pytest.hookimpl(hookwrapper=True)
 def pytest_fixture_setup(fixturedef: Any, request: Any) -> Generator[None, Any, None]:
     """Saves an attached network before prepared_network changes it."""
@@ -123,6 +140,7 @@ class _Isolation:
         self._plan = Plan(None)
         self._item: pytest.Item | None = None  # the current test, if it takes a turn
         self._is_end_scheduled = False
+        self._network_users = {"prepared_network"}  # the names of the fixtures that reach it in any way
 
     def pytest_runtest_setup(self, item: pytest.Item) -> None:
         """Runs before pytest's own hook, which sets up the fixtures."""
@@ -177,23 +195,36 @@ class _Isolation:
             for layers in self.layers.values():
                 layers.observe()
 
-        outcome = yield
+        with _noting_requests(request) as requested:
+            outcome = yield
         if outcome.excinfo:
             self._mark_used()
             return outcome
 
         self.turn.keep_threads(set(threading.enumerate()) - earlier_threads)
-        for layers, writes in earlier_writes.items():
-            if may_request and not layers.network.is_closed:
+        has_fetched = self._note_user(fixture, requested)
+
+        for layers in list(self.layers.values()):
+            must_record = has_fetched or (may_request and layers in earlier_writes)
+            has_written = layers in earlier_writes and layers.count_writes() != earlier_writes[layers]
+
+            if must_record and not layers.network.is_closed:
                 self._record(layers, fixture, request)
-            elif layers.count_writes() != writes:
+            elif has_written:
                 layers.add_unsaved(fixture, request)
 
-        for layers in self.layers.values():
-            if layers not in earlier_writes:
-                layers.check_starter(fixture)
+            if has_fetched:
+                layers.add_unsaved(fixture, request)
 
         return outcome
+
+    def _note_user(self, fixture: Any, requested: set[str]) -> bool:
+        """Reports whether a fixture has reached the network with getfixturevalue, which no Plan shows."""
+        users = self._network_users & requested.union(fixture.argnames)
+        if users:
+            self._network_users.add(fixture.argname)
+
+        return not users.issubset(fixture.argnames)
 
     def _record(self, layers: Layers, fixture: Any, request: Any) -> None:
         """An old hook wrapper must not raise. reverting_network reports a network that cannot save."""
