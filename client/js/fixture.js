@@ -1,6 +1,6 @@
 // What the networks of testing.js must close and undo at their end.
 /** @import { OwnNodes } from "./program.js" */
-import { readNetworkId } from "./activity.js";
+import { connect } from "posnet-client";
 import { Flows } from "./flows.js";
 import { newResetError } from "./payments.js";
 import { AttachedNodes } from "./program.js";
@@ -9,6 +9,22 @@ import { Wait } from "./waits.js";
 
 /** Limits what a failed test prints of the logs. */
 export const logsCommand = ["logs", "--tail", "200"];
+
+/** Milliseconds after which a node counts as stopped. */
+const connectTimeout = 2000;
+
+/**
+ * Returns the id of a network, or undefined if its first node does not respond.
+ * @param {string[]} urls
+ */
+async function readNetworkId(urls) {
+  try {
+    const node = await connect(urls[0], { timeout: connectTimeout });
+    return (await node.call("status").finally(() => node.close())).networkId;
+  } catch {
+    return undefined;
+  }
+}
 
 /** @type {Set<Fixture>} The open fixtures without a test. */
 export const unowned = new Set();
@@ -37,11 +53,6 @@ export class Fixture {
   #attached;
   turns = new Turns();
   flows = new Flows();
-  /**
-   * The checkpoint of the last turn.
-   * @type {{ name: string, height: number, suite: unknown, activity?: string } | undefined}
-   */
-  spare;
 
   /** @param {OwnNodes | AttachedNodes} nodes */
   constructor(nodes) {
@@ -111,15 +122,7 @@ export class Fixture {
   close() {
     this.disconnect();
     this.flows.stop();
-    this.#closing ??= this.#closeNodes().finally(() => unowned.delete(this));
+    this.#closing ??= this.nodes.close(this.hasTurns).finally(() => unowned.delete(this));
     return this.#closing;
-  }
-
-  async #closeNodes() {
-    try {
-      if (this.nodes instanceof AttachedNodes && this.spare) await this.discard(this.spare.name);
-    } finally {
-      await this.nodes.close(this.hasTurns);
-    }
   }
 }

@@ -75,19 +75,6 @@ function hasEnded(test) {
 const identify = (test) => ("onTestFinished" in test ? test.task : test);
 
 /**
- * Returns a value that only the tests of one suite share, without those of its nested suites.
- * @param {TestContext} test
- * @returns {unknown}
- */
-export function suiteOf(test) {
-  if ("onTestFinished" in test) return Reflect.get(test.task, "suite") ?? Reflect.get(test.task, "file") ?? test.task;
-
-  // node:test reveals only the names of the ancestors. Before Node 20.16, all tests count as one suite.
-  const fullName = Reflect.get(test, "fullName");
-  return fullName?.slice(0, fullName.length - Reflect.get(test, "name").length);
-}
-
-/**
  * Calls a function once at the end of a test.
  * @param {TestContext} test
  * @param {(hasFailed: boolean) => Promise<void>} finish
@@ -151,6 +138,18 @@ function isWithin(test, other) {
   return ancestors.startsWith(`${otherName} > `);
 }
 
+/**
+ * The real subtests of tests that have a turn. isWithin must judge earlier, and by names, so it also accepts the tests
+ * of a concurrent suite that is named like such a test.
+ * @type {WeakSet<TestContext>}
+ */
+const subtests = new WeakSet();
+
+/** @param {TestContext} test */
+function noteSubtests(test) {
+  Reflect.get(test, "beforeEach")?.call(test, (/** @type {TestContext} */ subtest) => void subtests.add(subtest));
+}
+
 /** @typedef {(hasFailed: boolean) => Promise<void>} EndTurn */
 
 /** One attempt of a test to use the network. It exists while the test waits, because the test can end first. */
@@ -204,6 +203,7 @@ export class Turns {
     const holder = this.#turns.at(-1)?.test;
     if (holder && identify(holder) === identify(test)) return;
 
+    noteSubtests(test);
     const begun = begin();
     turn.onEnd(async (hasFailed) => {
       try {
@@ -211,6 +211,11 @@ export class Turns {
         await begun.then((end) => end(hasFailed), () => {}); // the caller has that error
       } finally {
         this.#turns = this.#turns.filter((other) => other !== turn);
+      }
+
+      if (holder && !hasFailed && !subtests.has(test)) {
+        const name = JSON.stringify(Reflect.get(holder, "name"));
+        throw new Error(`the test ${name} is named like a concurrent suite, so they cannot take turns: rename one`);
       }
     });
 

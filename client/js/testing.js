@@ -2,7 +2,6 @@
 /** @import * as api from "./testing.js" */
 /** @import { Info } from "./program.js" */
 import { Network, devKey, isKeyed } from "posnet-client";
-import { readActivity } from "./activity.js";
 import {
   checkInteger, checkSize, checkString, checkpointName, checkpointWords, describe, readOptions, specText,
 } from "./arguments.js";
@@ -11,7 +10,7 @@ import { defaultProgram } from "./lookup.js";
 import { CallGuard, newResetError } from "./payments.js";
 import { AttachedNodes, OwnNodes } from "./program.js";
 import {
-  addFileHook, atEnd, isCutOff, isFile, isInMocha, isInVitestOrJest, isSuite, isTest, readJestTest, suiteOf,
+  addFileHook, atEnd, isCutOff, isFile, isInMocha, isInVitestOrJest, isSuite, isTest, readJestTest,
 } from "./runner.js";
 import { Wait, reachHeight } from "./waits.js";
 
@@ -70,7 +69,7 @@ class TestNetwork {
   async mine(blocks) {
     blocks ??= 1;
     checkInteger("blocks", blocks, 1);
-    this.#beginChange();
+    this.#guard.checkCaller();
 
     return this.#track(async (signal) => {
       const output = await this.#fixture.run(signal, ["mine", String(blocks), "--output=json"]);
@@ -113,7 +112,7 @@ class TestNetwork {
    * @param {(wait: Wait) => Promise<T>} run
    */
   async #wait(timeout, run) {
-    this.#beginChange(); // a hook may prepare the chain by waiting for blocks
+    this.#guard.checkCaller();
 
     const wait = this.#fixture.add(new Wait(this.urls, timeout));
     const result = await run(wait).finally(() => wait.close());
@@ -149,7 +148,7 @@ class TestNetwork {
 
   async reset() {
     this.#checkAllowed("reset");
-    this.#beginChange();
+    this.#guard.checkCaller();
     if (this.#savedByTests.length > 0) {
       throw new Error("a reset would delete the state that other tests share: use revert, or start another network");
     }
@@ -197,7 +196,7 @@ class TestNetwork {
   async revert(checkpoint) {
     this.#checkAllowed("revert");
     const name = checkpointName(checkpoint);
-    this.#beginChange();
+    this.#guard.checkCaller();
     if (!this.#hasCheckpoint(name)) return this.#goBack(name);
 
     const test = readJestTest();
@@ -248,8 +247,7 @@ class TestNetwork {
     await this.#lastRestore;
     this.#fixture.hasTurns = true;
 
-    const suite = suiteOf(test);
-    const before = (await this.#takeSpare(suite)) ?? (await this.#save([]));
+    const before = await this.#save([]);
     /** @type {Set<string>} */
     const saved = new Set();
     this.#savedByTests.push(saved);
@@ -260,43 +258,19 @@ class TestNetwork {
       this.#guard.endTest();
       if (hasFailed && isCutOff(test)) flows.abandon(epoch);
 
-      this.#lastRestore = this.#guard.during(this.#restore(before, suite, hasFailed), "all");
+      this.#lastRestore = this.#guard.during(this.#restore(before, hasFailed), "all");
       await this.#lastRestore;
       for (const name of saved) await this.#fixture.discard(name);
     };
   }
 
   /**
-   * Returns the checkpoint of the last turn, unless a record or a command has followed it. With a new one for each
-   * test, the blocks that the chain makes between tests would add up. Another suite gets a new one, because its hook
-   * may have waited for those blocks.
-   * @param {unknown} suite
-   */
-  async #takeSpare(suite) {
-    const { spare } = this.#fixture;
-    if (!spare) return undefined;
-
-    const activity = await readActivity(this.urls);
-    this.#fixture.spare = undefined;
-
-    const isCurrent = spare.suite === suite && spare.activity === activity;
-    if (isCurrent && this.#hasCheckpoint(spare.name)) return spare;
-
-    await this.#fixture.discard(spare.name);
-  }
-
-  /**
    * @param {api.Checkpoint} before
-   * @param {unknown} suite
    * @param {boolean} hasFailed
    */
-  async #restore(before, suite, hasFailed) {
+  async #restore(before, hasFailed) {
     if (hasFailed) await this.#fixture.printLogs();
-    await this.#goBack(before.name);
-
-    const ofSubtest = this.#fixture.spare;
-    this.#fixture.spare = { ...before, suite, activity: await readActivity(this.urls) };
-    if (ofSubtest) await this.#fixture.discard(ofSubtest.name);
+    await this.#goBack(before.name).finally(() => this.#fixture.discard(before.name));
   }
 
   logs() {
@@ -307,18 +281,13 @@ class TestNetwork {
     return this.#fixture.close();
   }
 
-  #beginChange() {
-    this.#guard.checkCaller();
-    delete this.#fixture.spare?.activity;
-  }
-
   /**
    * Runs a command whose effect a revert undoes. Then it fails, so that the rest of its test does not run.
    * @param {string[]} args
    * @param {() => Promise<void>} [conclude]
    */
   #change(args, conclude) {
-    this.#beginChange();
+    this.#guard.checkCaller();
 
     return this.#track(async (signal) => {
       const output = await this.#control(args);

@@ -95,7 +95,17 @@ func TestBetweenTurns(t *testing.T) {
 	suitetest.FullOnly(t, "the npm package with several networks")
 	t.Parallel()
 
-	nodeTest.expectPassed(t, mustRun(t, newRunnerDirectory(t), nil, nodeTest.command("between.test.js")...), 9)
+	nodeTest.expectPassed(t, mustRun(t, newRunnerDirectory(t), nil, nodeTest.command("between.test.js")...), 7)
+}
+
+func TestSuiteNamedLikeAConcurrentTest(t *testing.T) {
+	suitetest.FullOnly(t, "the npm package with a network")
+	t.Parallel()
+
+	output, err := run(newRunnerDirectory(t), nil, nodeTest.command("names.test.js")...)
+	if err == nil || !strings.Contains(output, "rename") {
+		t.Errorf("the run has not failed with the remedy: %v\n%s", err, output)
+	}
 }
 
 func TestCommandsHideNothing(t *testing.T) {
