@@ -439,7 +439,8 @@ type Disruption struct {
 
 	// replaceOnDrain lets the operator move nodes with local volumes off a host that is cordoned or drained.
 	// They get empty volumes, one at a time, and fetch the chain. The drain waits for that.
-	// The default is that of the operator, normally false. It has no effect on a laptop.
+	// Without this field, the operator's default applies: normally, it moves no node, and a drain waits only for
+	// the last copy of blocks on a local volume. With false, it does not wait for that. It has no effect on a laptop.
 	// +optional
 	ReplaceOnDrain *bool `json:"replaceOnDrain,omitempty"`
 

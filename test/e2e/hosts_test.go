@@ -45,6 +45,7 @@ func TestHosts(t *testing.T) {
 
 	w.run(t, "drain", testDrainEachWorker)
 	w.run(t, "blocked", testBlockedDrain)
+	w.run(t, "last-copy", testLastCopy)
 	w.run(t, "third", testThirdKeepsClaim)
 	w.run(t, "restart", testDrainDuringRestart)
 	w.run(t, "replace-on-drain", testReplaceOnDrain)
@@ -98,6 +99,29 @@ func testBlockedDrain(t *testing.T, w *suite) {
 
 	n.awaitAllVotes(t)
 	n.checkChain(t)
+}
+
+// testLastCopy drains the host of a network's only node, with default settings. The drain waits until the user accepts the risk.
+func testLastCopy(t *testing.T, w *suite) {
+	n := &hostedNetwork{network: w.create(t, "only", specLines("validators: [{name: alice, stake: 1}]", `builder: {when: "true"}`))}
+	n.awaitRunning(t)
+	n.awaitHeight(t, 1)
+
+	pod := n.pod(t, "alice")
+	workers := w.workers(t)
+	host := workers[slices.IndexFunc(workers, func(worker kindNode) bool { return worker.name == pod.Spec.NodeName })]
+
+	drained := w.startDrain(t, host)
+	n.awaitCondition(t, v1alpha1.ConditionDrainBlocked, metav1.ConditionTrue)
+	n.awaitMessage(t, host.name, "replaceOnDrain")
+	if now := n.pod(t, "alice"); now.UID != pod.UID || now.DeletionTimestamp != nil {
+		t.Fatal("the only copy of the chain is evicted")
+	}
+
+	n.edit(t, func(s *v1alpha1.PosNetworkSpec) { s.Disruption.ReplaceOnDrain = new(false) })
+	must(t, <-drained)
+	w.cordon(t, false)
+	w.awaitOperator(t, w.image)
 }
 
 // testHostLoss powers the shared host off, and replaces its validators without waiting for Kubernetes to notice.

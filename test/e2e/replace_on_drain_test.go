@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -66,16 +67,15 @@ func testDrainDuringRestart(t *testing.T, w *suite) {
 }
 
 // testReplaceOnDrain upgrades the cluster twice as a cloud does: each worker is destroyed as soon as its drain ends, and
-// an empty one with another name joins. No command of posnet runs meanwhile.
+// an empty one with another name joins. A command of posnet runs only where the status advises it.
 func testReplaceOnDrain(t *testing.T, w *suite) {
 	pruning := w.startMovingNetwork(t, "pruning",
 		"validators: [{name: alice, stake: 30}, {name: bob, stake: 27}, {name: carol, stake: 23}, {name: dave, stake: 20}]",
 		"storage: {keepBlocks: 1000}")
 	pruning.pruneFirstBlocks(t)
 
-	// The peers of the archive prune nothing this early. Otherwise, it would have the last copy and hold up the drain.
 	staking := w.startMovingNetwork(t, "staking",
-		"validators: [{name: alice, stake: 1000000, storage: {archive: true}}, {name: bob, stake: 1000000, replicas: 3}]",
+		"validators: [{name: alice, stake: 1000000}, {name: bob, stake: 1000000, replicas: 3}]",
 		"staking: {downtime: "+strictDowntime+"}")
 	staking.checkUnpunished(t)
 
@@ -83,6 +83,9 @@ func testReplaceOnDrain(t *testing.T, w *suite) {
 	t.Run("one-by-one", func(t *testing.T) { u.check(t, u.replaceOneByOne) })
 	t.Run("pool", func(t *testing.T) { u.check(t, u.replacePool) })
 
+	if u.acceptedLosses == 0 {
+		t.Error("all nodes that prune have moved, but no drain has waited for their last events")
+	}
 	for _, n := range u.networks() {
 		n.load.stopClients(t)
 		n.checkKeptBlocks(t)
@@ -94,7 +97,8 @@ type clusterUpgrade struct {
 	*suite
 	pruning, staking *movingNetwork
 
-	quietSince time.Time // any later Warning fails the test
+	quietSince     time.Time // any later Warning fails the test
+	acceptedLosses int
 }
 
 func (u *clusterUpgrade) networks() []*movingNetwork { return []*movingNetwork{u.pruning, u.staking} }
@@ -121,7 +125,8 @@ func (u *clusterUpgrade) check(t *testing.T, replaceWorkers func(*testing.T)) {
 		n.checkUpgrade(t)
 	}
 	u.staking.checkUnpunished(t)
-	u.checkWarnings(t, "the network may lose the events of") // backfill restores only the blocks
+	u.staking.checkWarnings(t, u.quietSince)
+	u.checkWarnings(t, v1alpha1.ConditionDrainBlocked) // for the last copy of events
 }
 
 // replaceOneByOne adds each new worker after an old one is gone. The first drain begins just as a rollout restarts
@@ -140,7 +145,7 @@ func (u *clusterUpgrade) replaceOneByOne(t *testing.T) {
 			}
 		}
 
-		must(t, <-u.startDocumentedDrain(t, worker))
+		u.awaitDrain(t, u.startDocumentedDrain(t, worker))
 		u.destroyWorker(t, worker)
 		u.openWorker(t, u.addWorker(t))
 		u.awaitTransfers(t)
@@ -176,12 +181,36 @@ func (u *clusterUpgrade) replacePool(t *testing.T) {
 	for _, worker := range pool {
 		u.openWorker(t, worker)
 	}
-	must(t, <-firstDrain)
+	u.awaitDrain(t, firstDrain)
 	u.destroyWorker(t, old[0])
 
 	for _, worker := range old[1:] {
-		must(t, <-u.startDocumentedDrain(t, worker))
+		u.awaitDrain(t, u.startDocumentedDrain(t, worker))
 		u.destroyWorker(t, worker)
+	}
+}
+
+// adviceOnEvents captures the node that a drain waits for, because the others have only backfilled its blocks.
+var adviceOnEvents = regexp.MustCompile(`has the events of .*?"kubectl posnet replace -n \S+ pruning (\S+) --accept-risk"`)
+
+// awaitDrain waits for the end of a drain. If that is blocked by the last copy of events, it follows the advice.
+func (u *clusterUpgrade) awaitDrain(t *testing.T, drained <-chan error) {
+	t.Helper()
+
+	for {
+		select {
+		case err := <-drained:
+			must(t, err)
+			return
+		case <-time.After(evictionRetryDelay):
+		}
+
+		blocked := meta.FindStatusCondition(u.pruning.get(t).Status.Conditions, v1alpha1.ConditionDrainBlocked)
+		if advice := adviceOnEvents.FindStringSubmatch(blocked.Message); advice != nil {
+			t.Log(blocked.Message)
+			t.Log(newPlugin(t, u.suite).run(t, "replace", u.pruning.key.Name, advice[1], "--accept-risk"))
+			u.acceptedLosses++
+		}
 	}
 }
 
