@@ -15,16 +15,18 @@ import (
 
 // findLastCopies returns the nodes whose pods must not be evicted, and reports the drains that wait for them.
 func findLastCopies(s *State, a *Actions) (holders []Validator) {
-	if s.ReplacesOnDrain || s.Spec.Disruption.ReplaceOnDrain != nil || s.LacksBudgets || s.isHibernating() {
+	if s.Spec.Disruption.ReplaceOnDrain != nil || s.LacksBudgets || s.isHibernating() {
 		return nil
 	}
 
-	// A drain evicts the pods of its host in one instant, and the usual budgets do not make archives take turns. So an
-	// archive has no copy in another one on the same host, unless that is held.
+	// Drains evict the pods of their hosts in one instant, and the usual budgets do not make archives take turns. So an
+	// archive has no copy in another one that is on the same host or on a draining one, unless that is held.
 	archives := archivesAmongPruningNodes(s)
 	mayLeaveTogether := func(v, peer Validator) bool {
+		isExposed := peer.mayHaveLocalVolume() && (peer.host() == v.host() || peer.Placement.Host.IsDraining())
 		isHeld := slices.ContainsFunc(holders, func(h Validator) bool { return h.Name == peer.Name })
-		return archives[v.Name] && archives[peer.Name] && peer.host() == v.host() && peer.mayHaveLocalVolume() && !isHeld
+
+		return archives[v.Name] && archives[peer.Name] && isExposed && !isHeld
 	}
 
 	for _, v := range s.Validators {
@@ -32,7 +34,10 @@ func findLastCopies(s *State, a *Actions) (holders []Validator) {
 			continue
 		}
 
-		keepsCopy := func(peer Validator) bool { return peer.PodRunning && !mayLeaveTogether(v, peer) }
+		keepsCopy := func(peer Validator) bool {
+			followsChain := peer.Online || peer.Height >= v.Height // PlanDeletion allows each peer a lag
+			return peer.PodRunning && followsChain && !mayLeaveTogether(v, peer)
+		}
 		gaps := archive.PlanDeletion(s.deletion([]string{v.Name}, keepsCopy))
 		if len(gaps) == 0 {
 			continue

@@ -58,6 +58,11 @@ func TestBudgetHoldsOnlyTheLastCopy(t *testing.T) {
 		"there are no budgets":   {single, func(l *loop) { l.LacksBudgets = true }, ""},
 		"a full node has a copy": {withFullNode, (*loop).keepAllBlocks, ""},
 		"but is down":            {withFullNode, func(l *loop) { takeDown(l.node("b")) }, "a"},
+		"or stuck in a young chain": {withFullNode, func(l *loop) {
+			l.keepAllBlocks()
+			l.Stored.Status.Height, l.node("a").Height = 15, 15
+			l.node("b").Online, l.node("b").Height = false, 0
+		}, "a"},
 
 		"all keep all blocks":   {four, (*loop).keepAllBlocks, ""},
 		"two of them on a host": {four, both((*loop).keepAllBlocks, onOneHost), ""},
@@ -66,8 +71,10 @@ func TestBudgetHoldsOnlyTheLastCopy(t *testing.T) {
 		"the only archive":      {four, func(l *loop) { l.makeArchive("a", 1) }, "a"},
 		"it is a full node":     {[]uint64{0, 9, 9, 9, 9}, func(l *loop) { l.makeArchive("a", 1) }, "a"},
 		"it is critical":        {critical, func(l *loop) { l.makeArchive("a", 1) }, "a"},
-		"two archives":          {four, twoArchives, ""},
+		"two archives":          {four, both(twoArchives, func(l *loop) { l.placeOf("a").Host.Taints = nil }), ""},
+		"one is about to leave": {four, twoArchives, "b"},
 		"on the same host":      {four, both(twoArchives, onOneHost), "a"},
+		"on two draining hosts": {four, both(twoArchives, func(l *loop) { cordon(l.node("b")) }), "a"},
 	} {
 		l := defaultLoop(tt.stakes...)
 		tt.change(l)

@@ -27,13 +27,15 @@ type moves struct {
 	state     *State
 	isEnabled bool
 
-	queue     []string    // those that leave only by a move
-	evictable []Validator // those that run, and leave with their volumes under the usual budget
+	queue      []string    // those that leave only by a move
+	evictable  []Validator // those that run, and leave with their volumes under the usual budget
+	lastCopies []Validator // without replaceOnDrain: see last_copy.go
 }
 
 func planMoves(s *State, f Forecast, a *Actions) *moves {
 	m := &moves{state: s}
 	if !s.ReplacesOnDrain {
+		m.lastCopies = findLastCopies(s, a)
 		return m
 	}
 
@@ -127,10 +129,13 @@ func (m *moves) arePending() bool { return len(m.queue) > 0 }
 
 // holders returns the nodes whose pods must neither restart nor stop, because the drain would end with them.
 func (m *moves) holders() []string {
-	return names(m.state.Validators, func(v Validator) bool { return v.PodRunning && slices.Contains(m.queue, v.Name) })
+	awaitsMove := func(v Validator) bool { return v.PodRunning && slices.Contains(m.queue, v.Name) }
+	isDraining := func(v Validator) bool { return v.Placement.Host.IsDraining() }
+
+	return append(names(m.state.Validators, awaitsMove), names(m.lastCopies, isDraining)...)
 }
 
-// restrictStops makes a test or a fault wait for the move of each holder.
+// restrictStops makes a test or a fault wait while a pod holds up a drain.
 func (m *moves) restrictStops(a *Actions) {
 	for _, name := range m.holders() {
 		if i := slices.Index(a.Stop, name); i >= 0 {

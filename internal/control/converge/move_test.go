@@ -362,7 +362,7 @@ func TestSilentNodeMovesOnlyIfItsHostStaysReady(t *testing.T) {
 
 // Without its pod, nothing would hold up the drain.
 func TestHolderKeepsItsPod(t *testing.T) {
-	stepCases{
+	cases := stepCases{
 		"a fault": {func(l *loop) { l.node("a").IsStopped = true }, outcome{}},
 		"an edit that it tolerates": {func(l *loop) {
 			outdate(l.State)
@@ -373,7 +373,10 @@ func TestHolderKeepsItsPod(t *testing.T) {
 			crash(l.node("a"))
 			l.node("a").PodRunning = true
 		}, outcome{}},
-	}.run(t, func() *loop { return movingLoop(9) })
+	}
+
+	cases.run(t, func() *loop { return movingLoop(9) })
+	cases.run(t, func() *loop { return defaultLoop(9) })
 }
 
 func TestNothingLetsTheOnlyArchiveGo(t *testing.T) {

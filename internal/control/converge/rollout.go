@@ -206,7 +206,7 @@ func (r Rollout) tryRestart(v Validator, step *RolloutStep) {
 		refusal, cause := refuseStop(v, "restarted")
 		step.BlockedReason, step.causes = refusal, []string{cause}
 	case r.holdsDrain(v):
-		step.Waiting = v.Name + " gets it after its move"
+		step.Waiting = v.Name + " gets it when its pod no longer holds up a drain"
 	case v.mayNotReturn():
 		step.awaitHost(v)
 	case v.Unknown && v.PodReady:

@@ -165,12 +165,11 @@ func Step(s State, m *Memory, p Policy) Actions {
 		a.Budget = newBudget(&s, forecast) // with the pods that are removed, which Kubernetes counts until they end
 	}
 
-	lastCopies := findLastCopies(&s, &a)
 	moves := planMoves(&s, forecast, &a)
 	if a.Budget != nil && !moves.arePending() {
 		planDrains(&s, forecast, &a)
 	}
-	for _, v := range lastCopies {
+	for _, v := range moves.lastCopies {
 		a.Budget.holdLastCopy(v)
 	}
 
