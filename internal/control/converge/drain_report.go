@@ -103,12 +103,13 @@ func (t *drainTimer) update(s *State, a *Actions) (waited time.Duration, needsUs
 	hasObstacle := slices.ContainsFunc(a.drainWaits, func(w drainWait) bool { return !w.isRoutine })
 	hasNodeLeft := slices.ContainsFunc(t.waiting, func(name string) bool { return !slices.Contains(waiting, name) })
 	fetched := fetchPosition(s.Validators)
+	isFetching := fetched != t.fetched || a.isReplaying
 	blockedAt, wasBlocked := s.blockedAt()
 
 	switch {
 	case t.since.IsZero() && wasBlocked: // the operator has restarted
 		t.since = blockedAt
-	case len(t.waiting) == 0, hasNodeLeft, fetched != t.fetched && !hasObstacle:
+	case len(t.waiting) == 0, hasNodeLeft, isFetching && !hasObstacle:
 		t.since = s.Time
 	}
 	t.waiting = waiting
@@ -119,14 +120,11 @@ func (t *drainTimer) update(s *State, a *Actions) (waited time.Duration, needsUs
 	return s.Time.Sub(t.since), hasObstacle && (hasLasted || wasBlocked)
 }
 
-// fetchPosition returns a number that changes while nodes backfill, or fill their new volumes.
+// fetchPosition returns a number that changes while nodes backfill.
 func fetchPosition(validators []Validator) (position uint64) {
 	for _, v := range validators {
 		if v.Backfill.IsActive() {
 			position += v.OldestBlock
-		}
-		if v.HasNewVolume && !v.Online {
-			position += v.Height
 		}
 	}
 

@@ -23,8 +23,9 @@ type dueMove struct {
 }
 
 type begunMove struct {
-	at     time.Time
-	oldPod string // see podID; empty if an earlier operator has ended it
+	at         time.Time
+	advancedAt time.Time // at first, and then at the last progress of a replay
+	oldPod     string    // see podID; empty if an earlier operator has ended it
 }
 
 // update forgets the moves that have ended, and delays the claims of recent ones. It returns the nodes whose moves are on time.
@@ -41,11 +42,14 @@ func (memory *moveMemory) update(s *State, a *Actions) (onTime []string) {
 		if !isRemembered {
 			begun.at = s.Time // if an earlier operator has begun a move, its timers start now
 		}
+		if !isRemembered || a.isReplaying {
+			begun.advancedAt = s.Time
+		}
 
-		age := s.Time.Sub(begun.at)
 		step := move.Facts{
 			Placement:    v.Placement,
-			IsRemembered: isRemembered, IsRecent: age < move.ClaimDelay, IsOverdue: age >= move.Timeout,
+			IsRemembered: isRemembered, IsRecent: s.Time.Sub(begun.at) < move.ClaimDelay,
+			IsOverdue: s.Time.Sub(begun.advancedAt) >= move.Timeout,
 			HasOldPod: podID(v) == begun.oldPod, IsRunning: v.PodRunning, IsUp: v.Online && v.PodReady, IsStopped: v.IsStopped,
 		}.Step()
 
@@ -112,7 +116,7 @@ func (memory *moveMemory) begin(v Validator, s *State, a *Actions) {
 	a.Move = []string{v.Name}
 
 	if v.PodRunning || memory.begun[v.Name].oldPod != podID(v) {
-		memory.begun[v.Name] = begunMove{at: s.Time, oldPod: podID(v)}
+		memory.begun[v.Name] = begunMove{at: s.Time, advancedAt: s.Time, oldPod: podID(v)}
 	}
 }
 

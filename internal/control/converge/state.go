@@ -233,6 +233,18 @@ func (s *State) isQuorum(counts func(Validator) bool) bool {
 	return liveness.FromValidators(s.Chain.Set, state).Halt() == nil
 }
 
+// heights returns those of the nodes that have responded, by name.
+func (s *State) heights() map[string]uint64 {
+	heights := map[string]uint64{}
+	for _, v := range s.Validators {
+		if v.hasResponded() {
+			heights[v.Name] = v.Height
+		}
+	}
+
+	return heights
+}
+
 func (s *State) areAllOnline() bool { return len(names(s.Validators, isOnline)) == len(s.Validators) }
 
 func isOnline(v Validator) bool { return v.Online }

@@ -11,6 +11,7 @@ import (
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/manifests/stakeplan"
 	"github.com/posnet/posnet/internal/protocol/archive"
+	"github.com/posnet/posnet/internal/protocol/catchup"
 )
 
 // MaxPollAge is the age above which a poll says nothing about the nodes. The operator polls every five seconds, and
@@ -31,6 +32,7 @@ type Memory struct {
 	moves       moveMemory
 	removals    removalMemory
 	drains      drainTimer
+	replays     catchup.Watch
 }
 
 // Actions are what a driver does after a step. Each step repeats those that are still needed.
@@ -74,11 +76,12 @@ type Actions struct {
 	IsRollingOut bool // a pod lacks the desired template
 	Recheck      bool // the next step can differ although nothing else changes
 
-	restarting []string // validators that are about to be offline, whatever the poll shows
-	causes     []string // the issues of validators that Blockers cover, as State has them
-	need       need     // of the changes in Progress
-	rewrite    string   // see RolloutStep
-	updatesAll bool     // no pod is meant to run, so that each StatefulSet may get the desired template
+	restarting  []string // validators that are about to be offline, whatever the poll shows
+	causes      []string // the issues of validators that Blockers cover, as State has them
+	need        need     // of the changes in Progress
+	rewrite     string   // see RolloutStep
+	isReplaying bool     // a node has caught up since the last step, so the time limits begin again
+	updatesAll  bool     // no pod is meant to run, so that each StatefulSet may get the desired template
 
 	heldRemovals []string // the nodes that leave, and stay only until others have their blocks
 
@@ -156,6 +159,7 @@ func Step(s State, m *Memory, p Policy) Actions {
 		s.Validators = slices.DeleteFunc(slices.Clone(s.Validators), func(v Validator) bool { return v.IsNew })
 	}
 
+	a.isReplaying = m.replays.Observe(s.heights())
 	m.records.update(&s)
 	isIdle, isTiming := m.idle.update(&s, m.records.isInFlight() || s.Submissions.MayLackEarlier)
 	a.Recheck = isTiming || m.records.isInFlight()

@@ -72,7 +72,7 @@ type Facts struct {
 
 	IsRemembered bool // the loop has noted the start of a move, and not yet its end
 	IsRecent     bool // that start was less than ClaimDelay ago
-	IsOverdue    bool // it was at least Timeout ago
+	IsOverdue    bool // it was at least Timeout ago, and so was the last progress of a replay
 
 	HasOldPod bool // the pod is the one that the move deletes
 	IsRunning bool // the pod runs, and is not being deleted
