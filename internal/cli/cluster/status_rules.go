@@ -172,10 +172,14 @@ func findForwarders(networks []v1alpha1.PosNetwork, original string) (names []st
 	return names
 }
 
-// closesOutsideClients reports whether a fork would refuse clients that the original admits. That original is open only because
-// of its Service, which a fork does not get. A list of peers is copied instead.
+// closesOutsideClients reports whether a fork would refuse clients that come through an exposed Service: that of the original,
+// or one that forwards to it. A fork gets no such Service. It only copies a list of peers.
 func closesOutsideClients(networks []v1alpha1.PosNetwork, original string) bool {
-	return slices.ContainsFunc(networks, func(n v1alpha1.PosNetwork) bool {
-		return n.Name == original && n.Spec.API.Service.IsExposed() && len(n.Spec.API.NetworkPolicyPeers) == 0
-	})
+	forwarders := findForwarders(networks, original)
+	isExposed := func(n v1alpha1.PosNetwork) bool {
+		return slices.Contains(forwarders, n.Name) && n.Spec.API.Service.IsExposed()
+	}
+	listsPeers := func(n v1alpha1.PosNetwork) bool { return n.Name == original && len(n.Spec.API.NetworkPolicyPeers) > 0 }
+
+	return slices.ContainsFunc(networks, isExposed) && !slices.ContainsFunc(networks, listsPeers)
 }

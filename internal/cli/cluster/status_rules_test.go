@@ -205,13 +205,18 @@ func TestClosesOutsideClients(t *testing.T) {
 	restricted := exposed
 	restricted.NetworkPolicyPeers = make([]networkingv1.NetworkPolicyPeer, 1)
 
+	forwarding := exposed
+	forwarding.ForwardTo = "behind"
+
 	var networks []v1alpha1.PosNetwork
-	for name, api := range map[string]v1alpha1.API{"exposed": exposed, "restricted": restricted, "plain": {}} {
+	for name, api := range map[string]v1alpha1.API{
+		"exposed": exposed, "restricted": restricted, "plain": {}, "forwarding": forwarding, "behind": {},
+	} {
 		networks = append(networks, v1alpha1.PosNetwork{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: v1alpha1.PosNetworkSpec{API: api}})
 	}
 
 	for _, n := range networks {
-		if got := closesOutsideClients(networks, n.Name); got != (n.Name == "exposed") {
+		if got := closesOutsideClients(networks, n.Name); got != (n.Name != "restricted" && n.Name != "plain") {
 			t.Errorf("for a fork of %s: got %v", n.Name, got)
 		}
 	}
