@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/basics/shell"
 	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -71,8 +72,8 @@ func CheckEnvironment(cmd *cobra.Command, dir, name string) error {
 	match := variableMatch{responds: responds, hasID: owner == name, hasLastAddress: !isRunning && named.includes(localnet.LastURLs(dir, name))}
 
 	if match.isOtherNetwork() {
-		return fmt.Errorf("%s does not lead to network %s in %s: to change that network, add --network %[2]s, or unset the variable",
-			named.variable, name, dir)
+		return fmt.Errorf("%s does not lead to network %s in %s: to change that network, add --dir %s, or unset the variable",
+			named.variable, name, dir, shell.Words(dir))
 	}
 	return nil
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/devnet"
+	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/localnet/layout"
 )
@@ -43,10 +44,17 @@ func (f *upFlags) prepareStart(cmd *cobra.Command, o *devnet.RunOptions) error {
 	if scope.Origin == localnet.FromParent && !f.tethered {
 		showNotices(o, parentNotices(cmd.Context(), scope.Dir))
 	}
-	if !f.sample.isSet() && len(f.files) == 0 {
+
+	namesNetwork := f.sample.isSet() || len(f.files) > 0
+	if !namesNetwork {
 		showNotices(o, siblingNotices(cmd.Context(), f.dir, name))
 	}
 
+	if f.reset && !namesNetwork {
+		if err := endpoint.CheckEnvironment(cmd, f.dir, name); err != nil {
+			return err
+		}
+	}
 	if f.reset {
 		WarnOfCheckpoints(o.Err, filepath.Join(f.dir, name))
 	}
