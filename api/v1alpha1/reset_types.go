@@ -18,8 +18,9 @@ type Reset struct {
 	Snapshot string `json:"snapshot,omitempty"`
 
 	// afterSnapshot is the name of a PosSnapshot in the same namespace. The reset waits until that snapshot exists and has
-	// saved the chain, so that one commit can contain both. It also waits if the snapshot is over a minute older than the
-	// request, and lacks blocks. After the reset, the ConfigMap with the accounts outlasts the PosSnapshot.
+	// saved the chain, so that one commit can contain both. It also waits if the snapshot lacks blocks, and is over a minute
+	// older than the request or over 15 minutes old. After the reset, the ConfigMap with the accounts
+	// outlasts the PosSnapshot.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=50

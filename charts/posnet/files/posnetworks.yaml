@@ -452,11 +452,13 @@ spec:
                       It has no effect on a laptop.
                     type: boolean
                   replaceOnDrain:
-                    description: replaceOnDrain lets the operator move nodes with
+                    description: 'replaceOnDrain lets the operator move nodes with
                       local volumes off a host that is cordoned or drained. They get
                       empty volumes, one at a time, and fetch the chain. The drain
-                      waits for that. The default is that of the operator, normally
-                      false. It has no effect on a laptop.
+                      waits for that. Without this field, the operator''s default
+                      applies: normally, it moves no node, and a drain waits only
+                      for the last copy of blocks on a local volume. With false, it
+                      does not wait for that. It has no effect on a laptop.'
                     type: boolean
                 type: object
               faucet:
@@ -674,9 +676,9 @@ spec:
                     description: afterSnapshot is the name of a PosSnapshot in the
                       same namespace. The reset waits until that snapshot exists and
                       has saved the chain, so that one commit can contain both. It
-                      also waits if the snapshot is over a minute older than the request,
-                      and lacks blocks. After the reset, the ConfigMap with the accounts
-                      outlasts the PosSnapshot.
+                      also waits if the snapshot lacks blocks, and is over a minute
+                      older than the request or over 15 minutes old. After the reset,
+                      the ConfigMap with the accounts outlasts the PosSnapshot.
                     maxLength: 50
                     minLength: 1
                     type: string

@@ -220,7 +220,7 @@ func TestAfterSnapshot(t *testing.T) {
 	}
 	stale := savedBefore(time.Minute + time.Second)
 	ofAnotherChain := func(in *input) { in.snapshot.Status.NetworkID = "earlier" }
-	later := func(in *input) { in.Now = requestedAt.Add(time.Hour) }
+	later := func(in *input) { in.Now = requestedAt.Add(15 * time.Minute) }
 	deleted := &metav1.Time{Time: requestedAt}
 	ownedBy := func(entries ...metav1.ManagedFieldsEntry) change {
 		return func(in *input) { in.Owners = reset.ReadOwners(entries) }
@@ -253,6 +253,7 @@ func TestAfterSnapshot(t *testing.T) {
 		"of an earlier one":               {[]change{stale}, stalls},
 		"the chain has not grown":         {[]change{stale, func(in *input) { in.height = 6 }}, ""},
 		"the request has waited":          {[]change{later}, ""},
+		"it has waited too long":          {[]change{later, savedBefore(time.Second)}, stalls},
 		"the request has no manager":      {[]change{later, ownedBy()}, stalls},
 		"another field was edited later":  {[]change{ownedBy(helm, writtenLater(`{"f:spec":{"f:image":{}}}`))}, ""},
 		"afterSnapshot was written later": {[]change{ownedBy(writtenLater(`{"f:spec":{"f:reset":{"f:afterSnapshot":{}}}}`), helm)}, stalls},
