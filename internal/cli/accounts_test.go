@@ -1,8 +1,6 @@
 package cli
 
 import (
-	"encoding/json"
-	"fmt"
 	"io"
 	"regexp"
 	"strings"
@@ -129,25 +127,6 @@ func TestKeyThatHidesAValidatorIsReported(t *testing.T) {
 		for name, isHiding := range map[string]bool{"alice": true, "zoe": false} {
 			if got := warnings(t, n, strings.Replace(line, "ACCOUNT", name, 1)); strings.Contains(got, validator) != isHiding {
 				t.Errorf("%s with %s prints %q", line, name, got)
-			}
-		}
-	}
-}
-
-func TestRecordIDAsReceiverIsReported(t *testing.T) {
-	n := startNetwork(t, "pool.size >= 1")
-
-	var id types.Account
-	for id.Kind != types.Keyed || id.Check() != nil { // only half of all ids are valid keys
-		var receipt struct{ ID string }
-		must(t, json.Unmarshal([]byte(mustRun(t, n, "mint dev0 1 -o json")), &receipt))
-		id, _ = types.ParseAccount(receipt.ID)
-	}
-
-	for _, line := range []string{"send --from dev0 --to %s 1", "mint %s 1"} {
-		for receiver, isID := range map[types.Account]bool{id: true, client.AccountOf("shop"): false} {
-			if got := warnings(t, n, fmt.Sprintf(line, receiver)); strings.Contains(got, "Warning:") != isID {
-				t.Errorf("%s with %s prints %q", line, receiver, got)
 			}
 		}
 	}

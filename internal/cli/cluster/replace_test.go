@@ -68,7 +68,7 @@ func TestReplaceDeletesNothingAfterRefusal(t *testing.T) {
 		"an unknown validator":     {args: "replace net eve", code: usage.ExitUsage, text: `has no validator "eve"`},
 		"an unknown host":          {args: "replace net --host h9", code: usage.ExitUsage, text: "has no node on host h9"},
 		"no validator":             {args: "replace net", code: usage.ExitUsage},
-		"an empty host":            {args: "replace net --host=", code: usage.ExitUsage, text: "is invalid"},
+		"an empty host":            {args: "replace net --host=", code: usage.ExitUsage, text: "is empty"},
 		"a host and a validator":   {args: args + " --host h4", code: usage.ExitUsage, text: "excludes VALIDATOR"},
 	})
 }

@@ -78,7 +78,7 @@ func (f *resetFlags) run(cmd *cobra.Command) error {
 		return usage.Errorf("--snapshot - leaves no input for the confirmation: add --yes")
 	}
 
-	snapshot, err := readResetSnapshot(f.snapshot, cmd.Flags().Changed("snapshot"))
+	snapshot, err := readResetSnapshot(f.snapshot)
 	if err != nil {
 		return err
 	}

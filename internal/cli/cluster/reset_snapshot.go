@@ -12,7 +12,6 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/devnet/manifest"
-	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
 )
@@ -27,12 +26,10 @@ type resetSnapshot struct {
 	notices []string          // about the file
 }
 
-func readResetSnapshot(value string, isSet bool) (s resetSnapshot, err error) {
+func readResetSnapshot(value string) (s resetSnapshot, err error) {
 	switch match := snapshotReference.FindStringSubmatch(value); {
-	case !isSet:
-		return s, nil
 	case value == "":
-		return s, usage.Errorf("--snapshot is empty: must be a file, or possnapshot/NAME")
+		return s, nil
 	case match != nil:
 		return resetSnapshot{name: match[1]}, nil
 	}
