@@ -3,10 +3,13 @@ package supervisor
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
+	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/devnet/internal/readiness"
+	"github.com/posnet/posnet/internal/basics/pause"
 	"github.com/posnet/posnet/internal/protocol/catchup"
 )
 
@@ -25,10 +28,27 @@ func (s *Supervisor) Await(ctx context.Context, w *readiness.Wait, timeout time.
 	poller := newStatePoller()
 	defer poller.Close()
 
+	err := pollUntilReady(ctx, w, timeout, report, s.State, func(targets State) *nodemonitor.Snapshot {
+		return poller.Poll(ctx, pollTargets(targets.Network))
+	})
+	if overdue, isOverdue := errors.AsType[overdueError](err); isOverdue {
+		return fmt.Errorf("%s is not ready after %v: %w%s: see %s",
+			cmp.Or(w.Name(), s.Name), timeout, overdue.error, s.ProgramNote(), s.Journal.InDir("logs", s.Name))
+	}
+	return err
+}
+
+// overdueError is the reason why a wait was still pending at the end of its time.
+type overdueError struct{ error }
+
+func pollUntilReady(
+	ctx context.Context, w *readiness.Wait, timeout time.Duration, report func(reason error),
+	current func() State, poll func(State) *nodemonitor.Snapshot,
+) error {
 	deadline := catchup.NewDeadline(timeout, time.Now())
 
 	for {
-		targets := s.State()
+		targets := current()
 
 		var processes []readiness.Process
 		for _, p := range targets.Processes {
@@ -38,7 +58,7 @@ func (s *Supervisor) Await(ctx context.Context, w *readiness.Wait, timeout time.
 			return err
 		}
 
-		polled := poller.Poll(ctx, pollTargets(targets.Network))
+		polled := poll(targets)
 		state, reason := w.Check(targets.Nodes, polled, time.Now())
 		if state != readiness.Pending {
 			return reason
@@ -46,15 +66,11 @@ func (s *Supervisor) Await(ctx context.Context, w *readiness.Wait, timeout time.
 		report(reason)
 
 		deadline.Observe(polled.Heights(), time.Now())
-		if ctx.Err() == nil && deadline.IsOver(time.Now()) {
-			return fmt.Errorf("%s is not ready after %v: %w%s: see %s",
-				cmp.Or(w.Name(), s.Name), timeout, reason, s.ProgramNote(), s.Journal.InDir("logs", s.Name))
-		}
-
-		select {
-		case <-ctx.Done():
+		if !pause.For(ctx, PollInterval(len(targets.Nodes))) {
 			return ErrClosed
-		case <-time.After(PollInterval(len(targets.Nodes))):
+		}
+		if deadline.IsOver(time.Now()) {
+			return overdueError{reason}
 		}
 	}
 }
