@@ -86,7 +86,7 @@ func TestAttachedMinesOnlyOnItsNetwork(t *testing.T) {
 	expectRefusal := func(network *posnettest.Network) {
 		t.Helper()
 		r := record(t, func(t testing.TB) { network.ReportingTo(t).Mine(5) })
-		if next := project.MustRun(t, "mine"); !r.failed || !strings.Contains(next, "block 1") {
+		if next := project.MustRun(t, "mine", "--dir=.posnet"); !r.failed || !strings.Contains(next, "block 1") {
 			t.Errorf("after %q, the project has %s", &r.output, next)
 		}
 	}

@@ -69,7 +69,11 @@ func CheckEnvironment(cmd *cobra.Command, dir, name string) error {
 
 	id, responds := fetchID(cmd.Context(), named.urls[0], RequestTimeout)
 	owner, _ := localnet.NameOf(dir, id)
-	match := variableMatch{responds: responds, hasID: owner == name, hasLastAddress: !isRunning && named.includes(localnet.LastURLs(dir, name))}
+	match := variableMatch{
+		responds:       responds,
+		hasID:          owner == name,
+		hasLastAddress: !isRunning && named.includes(localnet.LastURLs(dir, name)),
+	}
 
 	if match.isOtherNetwork() {
 		return fmt.Errorf("%s does not lead to network %s in %s: to change that network, add --dir %s, or unset the variable",
