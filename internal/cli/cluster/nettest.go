@@ -50,9 +50,9 @@ COMMAND runs on this host, and reaches the nodes through forwarded ports. With
 The exit code is 0 if all tests passed, 1 if one failed, and 3 if one could not
 run.
 
-If a test has already passed, COMMAND cannot take part in it, so the verdict is
-Error. The verdict is also Error if the operator writes no status for the test
-within two minutes.`,
+If a test has passed before this command, the verdict is Error, because nothing
+was tested now. The verdict is also Error if the operator writes no status for
+the test within two minutes.`,
 		Example: `  posnet init no-quorum
   kubectl posnet test -f no-quorum.yaml --report report.html
 

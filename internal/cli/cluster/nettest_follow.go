@@ -123,6 +123,7 @@ func (w *follower) runRound(ctx context.Context) error {
 		*r = *applied[0]
 	}
 
+	hadVerdict := r.Test.Status.Verdict != ""
 	isEarlier := r.Note != "" // the command would miss the faults of an earlier run
 	if isEarlier {
 		test.Warn(output.Escaping(w.errs), r.Note)
@@ -145,6 +146,11 @@ func (w *follower) runRound(ctx context.Context) error {
 		}
 		return w.startCommand(ctx, r.Test.Status.Nodes)
 	})
+
+	// The network can have changed since an earlier verdict, so it passes nothing. A command has a check of its own for that.
+	if hadVerdict && len(w.flags.Command) == 0 {
+		testrun.AddCheck(&r.Test.Status, time.Now(), v1alpha1.TestCheck{Name: "run", Result: v1alpha1.CheckUnknown, Evidence: r.Note})
+	}
 
 	delete(r.Test.Annotations, testrun.CommandAnnotation) // the output can be applied again
 	w.command.Observe()
