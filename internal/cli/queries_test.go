@@ -3,7 +3,9 @@ package cli
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"regexp"
 	"slices"
@@ -14,9 +16,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/test/await"
 	"github.com/posnet/posnet/test/inprocess"
 	"github.com/posnet/posnet/test/testchain"
@@ -171,6 +175,40 @@ func TestQueriesExplainEmptyResults(t *testing.T) {
 	}
 }
 
+// A script must not take the state of a node that is not ready for that of the network.
+func TestQueriesOfAnUnreadyNodeAreUnknown(t *testing.T) {
+	c := testchain.New(testchain.Genesis(map[string]uint64{"alice": 100}))
+	c.Add()
+	ready := serveChain(t, c, 1)
+	unready := startUnready(t, c)
+	isolate(t)
+
+	for line, want := range map[string]int{
+		"balance dev0":  usage.ExitUnknown,
+		"history dev0":  usage.ExitUnknown,
+		"events":        usage.ExitUnknown,
+		"events --to 2": usage.ExitUnknown,
+		"snapshot save": usage.ExitUnknown,
+
+		// Blocks are final, so newer ones cannot change these results.
+		"events --to 1": 0,
+		"block 1":       0,
+	} {
+		for address, want := range map[string]int{ready: 0, unready: want} {
+			var out strings.Builder
+			root := newRoot("v1")
+			root.SetArgs(strings.Fields(line + " --url " + address))
+			root.SetOut(&out)
+			root.SetErr(io.Discard)
+
+			err := execute(t.Context(), root)
+			if (err == nil) != (want == 0) || (err != nil && usage.ExitCode(err) != want) || out.Len() == 0 {
+				t.Errorf("%s: want a result and exit code %d, got %q and the error %v", line, want, out.String(), err)
+			}
+		}
+	}
+}
+
 func checkQuery(t *testing.T, urls map[nodeState]string, format string, cases []queryCase) {
 	t.Helper()
 
@@ -270,28 +308,52 @@ func startPruned(t *testing.T) string {
 func serveChain(t *testing.T, c *testchain.Chain, oldest uint64) string {
 	t.Helper()
 
-	settings := &config.Config{
-		Name:      "alice",
-		DataDir:   t.TempDir(),
-		Listen:    config.Listen{API: "127.0.0.1:0", P2P: "127.0.0.1:0"},
-		Builder:   config.Builder{When: "false", Interval: config.Duration(time.Hour), MaxRecords: 100, MaxBytes: 1 << 20},
-		Consensus: config.Consensus{ProposeTimeout: config.Duration(time.Second)},
-	}
-	must(t, c.WriteDataDir(settings.DataDir))
+	dir := t.TempDir()
+	must(t, c.WriteDataDir(dir))
 	if oldest > 1 {
-		must(t, c.Prune(settings.DataDir, oldest))
+		must(t, c.Prune(dir, oldest))
 	}
 
-	n, err := node.Start(t.Context(), node.Options{Genesis: c.Genesis, Keys: testchain.KeysOf("alice"), Config: settings})
-	must(t, err)
-	t.Cleanup(func() { must(t, n.Close()) })
-
+	n := startAlone(t, c, "alice", dir)
 	address := n.Addresses().API
 	awaitStatus(t, n, "the node has its indexes, and is ready unless it needs peers", func(s message.Status) bool {
 		indexes := transcript(t, `call {"op":"status"} {"op":"events"} --url `+address)
 		return (s.Ready || s.Validators > 1) && strings.Count(indexes, `"building":false`) == 2
 	})
 	return address
+}
+
+// startUnready returns the address of a full node that has the blocks of a chain, and reaches no validator.
+func startUnready(t *testing.T, c *testchain.Chain) string {
+	t.Helper()
+
+	dir := t.TempDir()
+	data, err := store.Open(dir, store.Identity{Network: c.Genesis.Network(), Validator: testchain.KeysOf("reader").Sign.Public()}, nil)
+	must(t, err)
+	must(t, errors.Join(c.Commit(data.Store), data.Close()))
+
+	n := startAlone(t, c, "reader", dir)
+	awaitStatus(t, n, "the full node misses its validator", func(s message.Status) bool { return !s.Ready })
+	return n.Addresses().API
+}
+
+// startAlone starts a node without peers on a data directory.
+func startAlone(t *testing.T, c *testchain.Chain, name, dir string) *node.Node {
+	t.Helper()
+
+	settings := &config.Config{
+		Name:      name,
+		DataDir:   dir,
+		Listen:    config.Listen{API: "127.0.0.1:0", P2P: "127.0.0.1:0"},
+		Builder:   config.Builder{When: "false", Interval: config.Duration(time.Hour), MaxRecords: 100, MaxBytes: 1 << 20},
+		Consensus: config.Consensus{ProposeTimeout: config.Duration(time.Second)},
+	}
+
+	n, err := node.Start(t.Context(), node.Options{Genesis: c.Genesis, Keys: testchain.KeysOf(name), Config: settings})
+	must(t, err)
+	t.Cleanup(func() { must(t, n.Close()) })
+
+	return n
 }
 
 func awaitStatus(t *testing.T, n *node.Node, what string, holds func(message.Status) bool) {

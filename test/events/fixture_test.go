@@ -44,11 +44,12 @@ func serve(t *testing.T, c *testchain.Chain, earliest uint64) (address string) {
 
 	hour := config.Duration(time.Hour)
 	settings := &config.Config{
-		Name:      "alice",
-		DataDir:   dir,
-		Listen:    config.Listen{API: "127.0.0.1:0", P2P: "127.0.0.1:0"},
-		Builder:   config.Builder{When: "false", Interval: hour, MaxRecords: 100, MaxBytes: 1 << 20},
-		Consensus: config.Consensus{ProposeTimeout: config.Duration(time.Second)},
+		Name:       "alice",
+		DataDir:    dir,
+		FirstStart: true, // or it is not ready without its peers
+		Listen:     config.Listen{API: "127.0.0.1:0", P2P: "127.0.0.1:0"},
+		Builder:    config.Builder{When: "false", Interval: hour, MaxRecords: 100, MaxBytes: 1 << 20},
+		Consensus:  config.Consensus{ProposeTimeout: config.Duration(time.Second)},
 	}
 	n, err := node.Start(t.Context(), node.Options{Genesis: c.Genesis, Keys: testchain.KeysOf("alice"), Config: settings})
 	must(t, err)

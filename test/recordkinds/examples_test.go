@@ -102,11 +102,12 @@ func serveExamples(t *testing.T, c *testchain.Chain) []example {
 func startNode(t *testing.T, c *testchain.Chain) *node.Node {
 	name := c.Genesis.Validators[0].Name
 	settings := &config.Config{
-		Name:      name,
-		DataDir:   t.TempDir(),
-		Listen:    config.Listen{API: "127.0.0.1:0", P2P: "127.0.0.1:0"},
-		Builder:   config.Builder{When: "false", Interval: config.Duration(time.Hour), MaxRecords: 100, MaxBytes: 1 << 20},
-		Consensus: config.Consensus{ProposeTimeout: config.Duration(time.Second)},
+		Name:       name,
+		DataDir:    t.TempDir(),
+		FirstStart: true, // or it is not ready without its peers
+		Listen:     config.Listen{API: "127.0.0.1:0", P2P: "127.0.0.1:0"},
+		Builder:    config.Builder{When: "false", Interval: config.Duration(time.Hour), MaxRecords: 100, MaxBytes: 1 << 20},
+		Consensus:  config.Consensus{ProposeTimeout: config.Duration(time.Second)},
 	}
 	must(t, c.WriteDataDir(settings.DataDir))
 

@@ -2,12 +2,14 @@ package endpoint
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
 
 	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/basics/quorum"
+	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/protocol/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 )
@@ -26,6 +28,15 @@ func (c *Connection) NoteLag(w io.Writer) {
 		note := fmt.Sprintf("node %s has block %d, and may lack newer ones: %s", c.Node.Name, c.Node.Height, reason)
 		fmt.Fprintln(w, printable.Line(note, maxNoteBytes))
 	}
+}
+
+// CheckCurrent returns an error with exit code 3 if the node itself says that it is not ready. A command prints its
+// result first: if no node is ready, as on a full disk, that is the only way to read the accounts.
+func (c *Connection) CheckCurrent() error {
+	if c.Node.Ready {
+		return nil
+	}
+	return usage.Unknown(errors.New("the result may be outdated, because the node is not ready: try again, or use another node"))
 }
 
 func lagReason(s message.Status) string {

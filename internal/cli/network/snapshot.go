@@ -2,6 +2,7 @@ package network
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -33,7 +34,8 @@ func NewSnapshot(node endpoint.Endpoint) *cobra.Command {
 		Short: "Print the accounts of a network",
 		Long: `Print a snapshot: the balances and nonces of all accounts. It contains no keys,
 votes or blocks. The command verifies the accounts, so you need not trust the
-node.
+node. If the node is not ready, the accounts may be outdated, and the exit code
+is 3.
 
 The output is YAML for "posnet up" and "kubectl apply". To start a network with
 these accounts, put "ledger: {snapshot: NAME}" into its manifest.`,
@@ -65,7 +67,7 @@ these accounts, put "ledger: {snapshot: NAME}" into its manifest.`,
 					"Warning: a cluster rejects the name %.80q: use 1 to 50 lower-case letters, digits or hyphens\n", name)
 			}
 			_, err = fmt.Fprintf(output.Escaping(cmd.ErrOrStderr()), "saved %s as %s\n", describeSnapshot(s), name)
-			return err
+			return cmp.Or(err, c.CheckCurrent())
 		},
 	}
 	node.AddFlags(save)

@@ -39,7 +39,10 @@ func queryAccount(
 		return err
 	}
 
-	return query(ctx, c, account)
+	if err := query(ctx, c, account); err != nil {
+		return err
+	}
+	return c.CheckCurrent()
 }
 
 // FindAccount returns the account that a query uses for an argument. It connects only for the name of a validator.
