@@ -138,8 +138,8 @@ func TestRefusedExpansion(t *testing.T) {
 	r.apply("alpha", twoValidators+idleBuilder)
 	r.awaitReady("alpha")
 
-	r.setSize("5Gi") // the claims have no class that can expand
-	r.awaitCondition("alpha", v1alpha1.ConditionStalled, "True ObjectRejected: from 1Gi to 5Gi")
+	r.setSize("50Gi") // the claims have no class that can expand
+	r.awaitCondition("alpha", v1alpha1.ConditionStalled, "True ObjectRejected: from 10Gi to 50Gi")
 	message := meta.FindStatusCondition(r.get("alpha").Status.Conditions, v1alpha1.ConditionStalled).Message
 	advice := regexp.MustCompile(`set storage.size to (\w+)`).FindAllStringSubmatch(message, -1)
 	if len(advice) != 1 {

@@ -70,7 +70,7 @@ var safetyRules = []string{
 
 	// A node replaces its blocks with a snapshot, or waits as a stranded archive.
 	"node/statesync/localchain.go",
-	// It prunes a block, prunes for space, reports a full volume, and deletes files to open its database.
+	// It prunes a block, reacts to a lack of space, reports a full volume, and deletes files to open its database.
 	"node/chain/retention.go",
 	"node/internal/pruning/spaceplan.go",
 	"node/store/pebble_recovery.go",
@@ -90,4 +90,6 @@ var safetyRules = []string{
 	// A status shows a halt, or an archive at risk.
 	"internal/protocol/nodestatus",
 	"internal/protocol/archive",
+	// A time limit ends, although a node may still catch up.
+	"internal/protocol/catchup",
 }
