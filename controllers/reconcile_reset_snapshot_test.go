@@ -137,10 +137,12 @@ func TestResetWaitsUnlessItsSnapshotHasTheAccounts(t *testing.T) {
 		age       time.Duration
 		height    uint64
 		isDeleted bool // the ConfigMap
+		suspends  bool // so that no trial lets the status catch up with the height
 		waits     bool
 	}{
 		"the same deployment":     {age: time.Second, height: 2},
 		"an earlier deployment":   {age: time.Hour, height: 2, waits: true},
+		"the status lags":         {age: time.Hour, height: 2, suspends: true, waits: true},
 		"the chain has not grown": {age: time.Hour, height: 1},
 		"the ConfigMap is gone":   {height: 1, isDeleted: true, waits: true},
 	} {
@@ -154,6 +156,7 @@ func TestResetWaitsUnlessItsSnapshotHasTheAccounts(t *testing.T) {
 			c.advance(tt.age)
 			c.poll(tt.height)
 			c.lastPoll.Head = c.polledNode("a")
+			c.edit(func(s *v1alpha1.PosNetworkSpec) { s.Hibernate = tt.suspends })
 			c.requestResetAfter("before")
 
 			if !tt.waits {

@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/controllers/snapshots"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
@@ -148,6 +149,37 @@ func (r *testEnv) createContent(name, text string) *corev1.ConfigMap {
 }
 
 // A snapshot can come from a file. The largest one fits into the objects of a network.
+func TestKeptContentGetsNoOwner(t *testing.T) {
+	t.Parallel()
+	r := newEnvWithoutPods(t)
+	c := r.createContent("before", string(exampleSnapshot(3).Encode()))
+	first := r.importSnapshot("before")
+
+	content, err := snapshots.FindContent(t.Context(), r.client, r.namespace, "before")
+	if err == nil {
+		err = snapshots.Keep(t.Context(), r.client, content)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	r.delete(first)
+	r.importSnapshot("before")
+	if !r.exists(c) || len(c.OwnerReferences) > 0 {
+		t.Errorf("the ConfigMap has the metadata %+v", c.ObjectMeta)
+	}
+
+	r.delete(c)
+	r.awaitSnapshot("before", "False Deleted")
+}
+
+func (r *testEnv) importSnapshot(name string) *v1alpha1.PosSnapshot {
+	r.t.Helper()
+	r.createSnapshot(name, "gone")
+
+	return r.awaitSnapshot(name, "True Saved")
+}
+
 func TestSnapshotFromFile(t *testing.T) {
 	t.Parallel()
 	r := newTestEnv(t)
