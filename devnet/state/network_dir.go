@@ -10,6 +10,7 @@
 //	start.json      the arguments of the last posnet up, for advice
 //	stakes.json     the stakes of the chain, if they differ from the genesis
 //	retention.json  keepBlocks and the archives of the user's manifest
+//	had-blocks.json that the chain had blocks when a validator lost its data
 //	reverts.json    how often the network went back to a checkpoint
 //	checkpoints.d/  a copy of the network for each checkpoint
 //	reset.STEP/     the new network, during a reset or a revert

@@ -26,7 +26,7 @@ const (
 
 var (
 	// savedFiles are the files of a network that a checkpoint saves, and that a revert therefore replaces.
-	savedFiles = []string{genesisFile, authorityFile, membersFile, layout.Manifest, layout.Stakes}
+	savedFiles = []string{genesisFile, authorityFile, membersFile, layout.Manifest, layout.Stakes, hadBlocksFile}
 	// chainFiles are those that a reset deletes.
 	chainFiles = slices.Concat(savedFiles, []string{layout.Retention, revertfile.Name, revertfile.LastName, layout.Checkpoints})
 	// nodeFiles are those of a validator. The last two identify its directory, so that they are deleted last.
@@ -65,7 +65,8 @@ func (d *NetworkDir) Replace(prepare func(next *NetworkDir) error, stop func()) 
 	}
 
 	isCopy := func(name string) bool {
-		return slices.Contains([]string{layout.Manifest, layout.Stakes, layout.Retention, revertfile.Name, revertfile.LastName}, name)
+		copies := []string{layout.Manifest, layout.Stakes, layout.Retention, revertfile.Name, revertfile.LastName, hadBlocksFile}
+		return slices.Contains(copies, name)
 	}
 
 	return slices.DeleteFunc(deleted, isCopy), nil

@@ -36,7 +36,7 @@ func TestKeyHasOneProcess(t *testing.T) {
 
 	n.must(n.open())
 	n.awaitEvents("a", "first stop start")
-	if !n.has("a", state.DataDir) {
+	if !n.has("a", blocksDir) {
 		t.Error("the next run has deleted the data")
 	}
 }
@@ -106,7 +106,7 @@ func TestResetStopsTheOldChain(t *testing.T) {
 
 	n.must(n.Reset(nil, nil))
 	n.awaitEvents("a", "first stop first")
-	if now := n.Targets(); now.ID == old.ID || now.Nodes[0].Key == old.Nodes[0].Key || n.has("a", state.DataDir) {
+	if now := n.Targets(); now.ID == old.ID || now.Nodes[0].Key == old.Nodes[0].Key || n.has("a", blocksDir) {
 		t.Error("the old chain is left")
 	}
 

@@ -79,6 +79,9 @@ func readManifest(t *testing.T, spec string) *v1alpha1.PosNetwork {
 	return m
 }
 
+// blocksDir stands in for the data of a stub.
+const blocksDir = state.DataDir + "/blocks"
+
 // network runs twoValidators as stubs.
 type network struct {
 	*devnet.Network
@@ -98,7 +101,7 @@ func startNetwork(t *testing.T) *network {
 
 	for _, name := range []string{"a", "b"} {
 		n.awaitEvents(name, "first")
-		n.must(os.Mkdir(n.path(name, state.DataDir), 0o700))
+		n.must(os.MkdirAll(n.path(name, blocksDir), 0o700))
 	}
 	return n
 }

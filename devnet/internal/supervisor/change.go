@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -14,7 +13,6 @@ import (
 	"github.com/posnet/posnet/devnet/internal/plan"
 	"github.com/posnet/posnet/devnet/internal/stored"
 	"github.com/posnet/posnet/devnet/logs"
-	"github.com/posnet/posnet/devnet/state"
 	"github.com/posnet/posnet/devnet/validator"
 	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/protocol/allowedhosts"
@@ -61,6 +59,9 @@ func (s *Supervisor) Start(name string) error {
 		if action == lifecycle.ReplaceKeys {
 			return s.update(s.setup.manifest)
 		}
+		if err := s.checkChain(); err != nil {
+			return err
+		}
 
 		s.Journal.Report(name, "started")
 		v.setStopped(false)
@@ -77,7 +78,7 @@ func (s *Supervisor) Wipe(name string) error {
 		if err := lifecycle.CheckWipe(v.state().Validator); err != nil {
 			return err
 		}
-		if err := os.RemoveAll(filepath.Join(s.Dir.NodeDir(name), state.DataDir)); err != nil {
+		if err := os.RemoveAll(s.Dir.DataPath(name)); err != nil {
 			return fmt.Errorf("cannot wipe %s: %w", name, err)
 		}
 		v.setLastHeight(0)
@@ -232,9 +233,18 @@ func (s *Supervisor) runAll(isFirstStart bool) error {
 		s.validators.interrupt(nil)
 	}
 
+	actionOf := func(v *process) lifecycle.Action {
+		return lifecycle.OnManifest(&s.setup.manifest.Spec, v.state().Validator)
+	}
+	if slices.ContainsFunc(s.validators, func(v *process) bool { return actionOf(v) == lifecycle.Run }) {
+		if err := s.checkChain(); err != nil {
+			return err
+		}
+	}
+
 	var errs []error
 	for _, v := range s.validators {
-		switch lifecycle.OnManifest(&s.setup.manifest.Spec, v.state().Validator) {
+		switch actionOf(v) {
 		case lifecycle.Halt:
 			errs = append(errs, v.halt(nil))
 		case lifecycle.UpdatePeers:

@@ -37,7 +37,8 @@ type launcher struct {
 	relays      *ports.Relays
 	runner      validator.Runner
 	faultFiles  faultFiles
-	startErrors chan error // buffers the first error
+	startErrors chan error   // buffers the first error
+	checkChain  func() error // Supervisor.checkChain, for the restart after an exit
 }
 
 func newLauncher(o Options, r Records, relays *ports.Relays) *launcher {
@@ -77,6 +78,9 @@ func (l *launcher) assign(v *process, planned topology.Node) {
 // started, StartErrors receives the error.
 func (l *launcher) run(v *process, isFirstStart bool) error {
 	v.config = v.planned.Config
+	if err := l.Dir.BeginData(v.name); err != nil {
+		return err
+	}
 	if err := l.Dir.WriteConfig(v.config); err != nil {
 		return err
 	}
@@ -133,7 +137,13 @@ func (l *launcher) supervise(ctx context.Context, v *process, isFirstStart bool)
 		case <-ctx.Done():
 			return nil
 		case <-time.After(delay):
-			v.setExitError(nil)
+		}
+
+		err = l.checkChain()
+		v.setExitError(err)
+		if err != nil {
+			l.Journal.Error(name, fmt.Errorf("the validator does not restart: %w", err))
+			return nil
 		}
 	}
 }

@@ -133,7 +133,11 @@ func (r *reconciler) step(ctx context.Context) (done bool, err error) {
 		errs = append(errs, s.removeValidator(name, polled))
 	}
 	for _, name := range a.Release {
-		errs = append(errs, s.launcher.restart(s.validators.find(name)))
+		err := s.checkChain()
+		if err == nil {
+			err = s.launcher.restart(s.validators.find(name))
+		}
+		errs = append(errs, err)
 	}
 	if len(a.Blockers) > 0 {
 		errs = append(errs, a.Blockers[0])

@@ -104,6 +104,7 @@ func Start(o Options) (*Supervisor, error) {
 	relays := ports.NewRelays(o.OnConnect)
 	s := &Supervisor{Records: r, logFile: logFile, launcher: newLauncher(o, r, relays), stopReconciler: func() {}}
 	s.Suspend = suspend.During
+	s.launcher.checkChain = s.checkChain
 	s.planner = &planner{options: o, journal: r.Journal, ports: ports.NewAllocator(o.Ports), relays: relays}
 
 	if err := stored.WriteGitignore(dir); err != nil {
