@@ -100,12 +100,13 @@ func (n *Node) start(ctx context.Context, o Options) error {
 	registerWorkMetrics(registry)
 
 	isFirstStart := firstStartReader(o)
-	initial := initialConfig(o, isFirstStart())
+	initial := *o.Config
+	initial.FirstStart = isFirstStart()
 
 	links := &lateMesh{}
 	n.validator = misbehavior.New(links, o.Keys.Sign, n.network)
 	n.engine, err = engine.New(engine.Options{
-		Genesis: o.Genesis, Config: initial, Keys: o.Keys, Data: data, Links: n.validator, Censor: n.validator.Censor,
+		Genesis: o.Genesis, Config: &initial, Keys: o.Keys, Data: data, Links: n.validator, Censor: n.validator.Censor,
 		Forge: n.validator.Forge, Withholds: n.validator.Withholds, Logger: o.Logger, Registry: registry, Version: o.Version,
 		HasFaults: func() bool { return n.injector.IsActive() }, HasEquivocated: n.validator.HasEquivocated, Clock: o.Clock,
 	})

@@ -2,9 +2,6 @@ package node
 
 import (
 	"context"
-	"errors"
-	"os"
-	"path/filepath"
 	"strings"
 	"time"
 
@@ -63,23 +60,4 @@ func firstStartReader(o Options) func() bool {
 		}
 		return listed
 	}
-}
-
-// initialConfig returns the configuration of the engine, with what the list of first starts says about this validator.
-func initialConfig(o Options, isFirstStart bool) *config.Config {
-	c := *o.Config
-	c.FirstStart = isFirstStart
-	c.ListsFirstStarts = listsFirstStarts(o)
-
-	return &c
-}
-
-// listsFirstStarts reports whether the user keeps a list of first starts, even an empty or invalid one.
-func listsFirstStarts(o Options) bool {
-	if o.Config.ListsFirstStarts || o.ConfigFile == nil {
-		return o.Config.ListsFirstStarts
-	}
-
-	_, err := os.Stat(filepath.Join(o.ConfigFile.PeersDir(), config.FirstStartFile))
-	return !errors.Is(err, os.ErrNotExist)
 }

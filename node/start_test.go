@@ -62,7 +62,7 @@ func TestFirstStartFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	isFirstStart := firstStartReader(o)
-	if c := initialConfig(o, isFirstStart()); c.FirstStart || c.ListsFirstStarts {
+	if isFirstStart() {
 		t.Error("a first start without the file")
 	}
 
@@ -70,8 +70,8 @@ func TestFirstStartFile(t *testing.T) {
 	other := config.FirstStart{Keys: []types.PublicKey{testchain.Key("bob").Public()}}.Encode()
 	for _, content := range [][]byte{own, other, own[:20], own[:20], own, config.FirstStart{}.Encode()} {
 		write(peersDir, config.FirstStartFile, content)
-		if c := initialConfig(o, isFirstStart()); c.FirstStart != bytes.Equal(content, own) || !c.ListsFirstStarts {
-			t.Errorf("with %s, the first start is %v, and the list is known: %v", content, c.FirstStart, c.ListsFirstStarts)
+		if got := isFirstStart(); got != bytes.Equal(content, own) {
+			t.Errorf("with %s, the first start is %v", content, got)
 		}
 	}
 	if strings.Count(log.String(), config.FirstStartFile) != 1 {

@@ -111,9 +111,6 @@ type Config struct {
 	// FirstStart states that the validator has never signed on this network. It is for nodes that
 	// start without files; the others read the FirstStartFile.
 	FirstStart bool `json:"-"`
-	// ListsFirstStarts states that each first start is declared, so that an empty node without FirstStart has lost its
-	// disk. For nodes with files, the existence of the FirstStartFile states that.
-	ListsFirstStarts bool `json:"-"`
 }
 
 // PeerList is the content of a peers file. All nodes of a network can share it, because a node

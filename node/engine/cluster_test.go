@@ -182,6 +182,15 @@ func (w *testCluster) start(i int) {
 	w.connect(n, n.Engine)
 }
 
+// startFirst declares a first start, so that the node does not wait for absent validators. Its later starts are none.
+func (w *testCluster) startFirst(i int) {
+	w.t.Helper()
+
+	w.nodes[i].config.FirstStart = true
+	w.start(i)
+	w.nodes[i].config.FirstStart = false
+}
+
 // writeBlocks writes the newest forged blocks to the disk of a stopped node.
 func (w *testCluster) writeBlocks(i int, forged *testchain.Chain) {
 	w.t.Helper()

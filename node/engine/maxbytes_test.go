@@ -20,7 +20,7 @@ func TestStateSyncFromNodesAtTheirLimit(t *testing.T) {
 				}
 			})
 			for i := range 3 {
-				w.start(i)
+				w.startFirst(i)
 			}
 			advanceTime(2 * votingDelay)
 			w.commitUntil(height)

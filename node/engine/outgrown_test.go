@@ -106,12 +106,9 @@ func TestWipedValidatorReturnsOnAnIdleChainWithoutSomePeers(t *testing.T) {
 	}
 }
 
-// These three cannot tell a first start from the loss of their disks, unless first starts are listed.
+// These three cannot tell a first start from the loss of their disks.
 func TestWipedQuorumOfTheGenesisAssumesNoFirstStart(t *testing.T) {
 	withAndWithoutStaking(t, fourEqual, func(_ *testing.T, w *testCluster) {
-		for _, n := range w.nodes {
-			n.config.ListsFirstStarts = true
-		}
 		w.startAll()
 		w.outweigh(3)
 

@@ -41,7 +41,7 @@ func newPruningCluster(t *testing.T, heights, accounts int, keeps map[int]uint64
 	for i, n := range w.nodes {
 		n.configure = func(e *Engine) { e.snapshotServer.Interval = testSnapshotInterval }
 		if i < 3 {
-			w.start(i)
+			w.startFirst(i)
 		}
 	}
 	advanceTime(2 * votingDelay)

@@ -114,7 +114,7 @@ func TestWithholdingValidatorIsReported(t *testing.T) {
 			s.send(peer, p2p.KindCandidate, c.Encode())
 		}})
 		for i := range 3 {
-			w.start(i)
+			w.startFirst(i)
 		}
 		advanceTime(time.Minute)
 		named := func() []string {

@@ -51,7 +51,6 @@ func (p *engineProcess) resume() {
 
 	config := *own.Config
 	config.FirstStart = !p.diskLost
-	config.ListsFirstStarts = true
 
 	p.misbehavior = misbehavior.New(engineLinks{p}, orderedKey{p.signKey, p.w.checker}, p.w.networkID)
 

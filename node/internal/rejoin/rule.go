@@ -45,8 +45,6 @@ type Config struct {
 	// Strict accepts a peer as a witness only once it has signed, which shows that it has not lost its disk too. The
 	// peers of an idle chain sign only on request, so the network must allow that.
 	Strict bool
-	// ListsFirstStarts says that the user would have declared a first start, so that this is none.
-	ListsFirstStarts bool
 }
 
 // Height is the height above the validator's newest block.
@@ -116,7 +114,7 @@ func (r *Rule) Check(h Height, configured []types.PublicKey, now time.Time) (flo
 	if r.witnessedAt.IsZero() && r.hasWitnesses(h, missing) {
 		r.witnessedAt = now
 	}
-	if awaited := r.Awaited(h, configured); len(awaited) > 0 && !r.assumesFirstStart(h, awaited, now) {
+	if len(r.Awaited(h, configured)) > 0 {
 		return floor, false
 	}
 

@@ -177,19 +177,14 @@ func TestCheckWithoutBlocks(t *testing.T) {
 		waited     time.Duration
 		want       result
 	}{
-		"a new network":        {reports: allReport, want: signs},
-		"a peer has started":   {reports: rounds{"bob": 0, "carol": 0, "dave": 1}, want: waits},
-		"a founder may appear": {reports: daveIsSilent, waited: stall - 1, want: waits},
-		"it has not appeared":  {reports: daveIsSilent, waited: stall, want: skipsTo(2, 2)},
+		"a new network":       {reports: allReport, want: signs},
+		"a peer has started":  {reports: rounds{"bob": 0, "carol": 0, "dave": 1}, want: waits},
+		"a founder is silent": {reports: daveIsSilent, waited: time.Hour, want: waits},
 
 		"a silent peer is no founder": {reports: daveIsSilent, configured: []types.PublicKey{erin}, waited: stall, want: waits},
 		"the founder has reported blocks": {
 			reports: daveIsSilent, waited: stall, want: waits,
 			change: func(r *Rule) { r.config.Peers.Report(dave, &peers.Status{Height: 1}) },
-		},
-		"the user lists first starts": {
-			reports: daveIsSilent, waited: stall, want: waits,
-			change: func(r *Rule) { r.config.ListsFirstStarts = true },
 		},
 		"the network has staking": {
 			reports: daveIsSilent, waited: stall, want: waits,

@@ -54,26 +54,24 @@ func TestWitness(t *testing.T) {
 // The validators of the genesis have lost their disks, and those of an older release begin a second chain. The node
 // that has joined since then is silent, or has reported the real chain.
 func TestOlderReleaseWithoutBlocks(t *testing.T) {
-	for _, listsFirstStarts := range []bool{true, false} {
-		for _, hasReported := range []bool{true, false} {
-			parttest.Run(t, func(t *testing.T, n *parttest.Node) {
-				r := New(Config{Self: n.Self, Peers: n.Peers, ListsFirstStarts: listsFirstStarts})
-				for _, name := range []string{"bob", "carol", "dave"} {
-					n.Peers.Report(parttest.Key(name), &peers.Status{})
-					r.ObserveSigned(parttest.Key(name), 1)
-				}
+	for _, hasReported := range []bool{true, false} {
+		parttest.Run(t, func(t *testing.T, n *parttest.Node) {
+			r := New(Config{Self: n.Self, Peers: n.Peers})
+			for _, name := range []string{"bob", "carol", "dave"} {
+				n.Peers.Report(parttest.Key(name), &peers.Status{})
+				r.ObserveSigned(parttest.Key(name), 1)
+			}
 
-				joined := parttest.Key("erin")
-				if hasReported {
-					n.Peers.Report(joined, &peers.Status{Height: 40, Voting: peers.VotingAllowed})
-				}
+			joined := parttest.Key("erin")
+			if hasReported {
+				n.Peers.Report(joined, &peers.Status{Height: 40, Voting: peers.VotingAllowed})
+			}
 
-				validators := n.Chain.Next().Validators
-				awaited := r.Awaited(Height{Number: 1, Validators: validators, Next: validators}, []types.PublicKey{joined})
-				if waits := len(awaited) > 0; waits != listsFirstStarts {
-					t.Errorf("with a list of first starts: %v, with a report: %v: it waits for %v", listsFirstStarts, hasReported, awaited)
-				}
-			})
-		}
+			validators := n.Chain.Next().Validators
+			awaited := r.Awaited(Height{Number: 1, Validators: validators, Next: validators}, []types.PublicKey{joined})
+			if len(awaited) == 0 {
+				t.Errorf("with a report: %v: it waits for no peer", hasReported)
+			}
+		})
 	}
 }

@@ -20,13 +20,12 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// Config is the configuration of a Guard. All fields are required but FirstStart, ListsFirstStarts and AskForBlock.
+// Config is the configuration of a Guard. All fields are required but FirstStart and AskForBlock.
 type Config struct {
-	Self             types.PublicKey
-	Configured       []types.PublicKey // the configured peers at the start; see SetPeers
-	FirstStart       bool              // the user states that this validator has never signed; see SetFirstStart
-	ListsFirstStarts bool              // see rejoin.Config
-	ProposeTimeout   time.Duration
+	Self           types.PublicKey
+	Configured     []types.PublicKey // the configured peers at the start; see SetPeers
+	FirstStart     bool              // the user states that this validator has never signed; see SetFirstStart
+	ProposeTimeout time.Duration
 	// AskForBlock asks all peers for a block. It is nil on a network without staking, which has no such request.
 	AskForBlock func(height uint64)
 
@@ -62,7 +61,7 @@ type Guard struct {
 func NewGuard(c Config) *Guard {
 	g := &Guard{Config: c}
 	g.rejoin = rejoin.New(rejoin.Config{
-		Self: c.Self, ProposeTimeout: c.ProposeTimeout, Peers: c.Peers, Strict: c.AskForBlock != nil, ListsFirstStarts: c.ListsFirstStarts,
+		Self: c.Self, ProposeTimeout: c.ProposeTimeout, Peers: c.Peers, Strict: c.AskForBlock != nil,
 	})
 	g.guard = doublesign.NewGuard(doublesign.Config{
 		Self: c.Self, Configured: c.Configured, FirstStart: c.FirstStart, ProposeTimeout: c.ProposeTimeout,
