@@ -41,6 +41,11 @@ func TestHostsOfReleasedStatusAreKept(t *testing.T) {
 			if got := hostsByValidator(n.Status); !maps.Equal(got, want) {
 				t.Errorf("the hosts are %v, and the release reported %v", got, want)
 			}
+			for i, v := range n.Status.ValidatorStatuses { // without a node, only this says who has the last copy of events
+				if want := released.ValidatorStatuses[i].ExecutedFrom; v.ExecutedFrom != want {
+					t.Errorf("%s has executedFrom %d, and the release reported %d", v.Name, v.ExecutedFrom, want)
+				}
+			}
 			if n.Status.NetworkID != released.NetworkID || n.Status.Height != released.Height {
 				t.Errorf("the status is %s, want network %s at height %d", formatStatus(n), released.NetworkID, released.Height)
 			}

@@ -60,6 +60,9 @@ func TestBuiltinNetworkKeepsItsEditedGenesis(t *testing.T) {
 		if s.NetworkID != reported.NetworkID || s.Params.BlockReward != 10 {
 			f.Errorf("the network is %s with the reward %d, want %s with 10", s.NetworkID, s.Params.BlockReward, reported.NetworkID)
 		}
+		if s.KeepBlocks != 0 { // up to 0.8.0, the directory has the default of its time
+			f.Errorf("the network keeps only %d blocks", s.KeepBlocks)
+		}
 
 		f.checkReports("dev", "--url", api.Address(0))
 		f.posnet("send", "--url", api.Address(0), "--from", "dev0", "--to", "dev1", "1")
