@@ -103,6 +103,28 @@ func TestNothingIsIgnoredSilently(t *testing.T) {
 	}
 }
 
+// A copy of a test's file often keeps the name of the network. The original test must not run on the edited one.
+func TestNoTestGetsTheNetworkOfAnother(t *testing.T) {
+	t.Chdir(t.TempDir())
+	otherNetwork := strings.Replace(networkJSON, `"stake": 1`, `"stake": 2`, 1)
+	otherTest := strings.Replace(testJSON, "one", "two", 1)
+	writeFiles(t, map[string]string{
+		"first": networkJSON + testJSON, "copy": networkJSON + otherTest, "edited": otherNetwork + otherTest, "network": otherNetwork,
+	})
+
+	for files, isValid := range map[string]bool{
+		"first copy":           true,
+		"first network":        true, // the user chooses the network of a test
+		"network first":        true,
+		"first edited":         false,
+		"first network edited": false,
+	} {
+		if _, err := LoadObjects(strings.Fields(files)); (err == nil) != isValid {
+			t.Errorf("%s: the error is %v", files, err)
+		}
+	}
+}
+
 func TestImagesOfCanariesHaveANotice(t *testing.T) {
 	t.Chdir(t.TempDir())
 	writeFiles(t, map[string]string{

@@ -81,12 +81,16 @@ func readObjects(files *document.Files) (*Objects, error) {
 		o.Notices = append(o.Notices, notice("%s", text))
 	}
 
+	var tested testedNetworks
 	for _, path := range paths {
 		data, err := files.Read(path)
 		if err != nil {
 			return nil, fmt.Errorf("manifest: %w", err)
 		}
 		if err := o.parse(document.Name(path), data); err != nil {
+			return nil, err
+		}
+		if err := tested.add(o.entries, document.Name(path)); err != nil {
 			return nil, err
 		}
 	}
