@@ -28,7 +28,9 @@ func TestArchivesAreSound(t *testing.T) {
 		}
 		f.must(json.Unmarshal([]byte(result.Stdout), &got))
 
-		byBlocks := func(a, b verify.Chain) int { return cmp.Or(cmp.Compare(b.Height, a.Height), cmp.Compare(a.From, b.From)) }
+		byBlocks := func(a, b verify.Chain) int {
+			return cmp.Or(cmp.Compare(b.Height, a.Height), cmp.Compare(a.From, b.From))
+		}
 		slices.SortFunc(want.Chains, byBlocks)
 
 		hasSameBlocks := func(a, b verify.Chain) bool { return a.From == b.From && a.HeadHash == b.HeadHash }
