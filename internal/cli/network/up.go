@@ -120,7 +120,7 @@ func (f *upFlags) addFlags(flags *pflag.FlagSet) {
 	flags.StringVar(&f.until, "until", "", "stop once all running nodes have reached a height, such as height=10")
 	flags.DurationVar(&f.timeout, "timeout", 0,
 		"how long to wait for --until (default: no limit); with --detach or a COMMAND, how long the start may "+
-			"take (default 3m)")
+			"take; that limit begins again while a node catches up (default 3m)")
 	flags.VarP(&f.output, "output", "o", "print no progress, only the manifest with its final status: json or yaml")
 	flags.BoolVar(&f.plain, "plain", false, "print lines instead of the live screen")
 	flags.StringVar(&f.ports.Host, "host", f.ports.Host,
