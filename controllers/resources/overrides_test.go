@@ -166,7 +166,10 @@ func TestPinnedPodsKeepTheirTemplate(t *testing.T) {
 	inputs := goldenInputs()
 	for key, want := range released {
 		name, validator, _ := strings.Cut(key, "/")
-		in := inputs[name](t)
+		n := inputs[name](t).Network
+		n.Spec.Storage.KeepBlocks = new(int64(100_000)) // as the CRD of that release has stored it
+
+		in := input(t, n, "mallory")
 		in.Network.Spec.Image = cmp.Or(in.Network.Spec.Image, in.Image)
 		in.Image = "posnet.example/node:next"
 
