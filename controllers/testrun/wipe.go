@@ -140,7 +140,7 @@ func (g wipeGuard) findShortened() (issue string, isFound bool) {
 	for _, w := range testfault.WipedArchives(d) {
 		needsAll := w.IsComplete || !hasPartialArchive
 		if s := g.Nodes[w.Name].Status; needsAll && s != nil && s.EarliestHeight > 1 {
-			return fmt.Sprintf("the archive %s has not got blocks 1 to %d back", w.Name, s.EarliestHeight-1), true
+			return fmt.Sprintf("%s has not got blocks 1 to %d back", w.Name, s.EarliestHeight-1), true
 		}
 	}
 	return "", false
