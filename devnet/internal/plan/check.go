@@ -3,6 +3,7 @@ package plan
 import (
 	"fmt"
 
+	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -64,8 +65,27 @@ func CheckTest(t *v1alpha1.PosTest, n *v1alpha1.PosNetwork) error {
 		if err := CheckSpec(fmt.Sprintf("step %q: apply", s.Name), &edited.Spec); err != nil {
 			return err
 		}
+		if differOnlyInImages(&n.Spec, &edited.Spec) {
+			return fmt.Errorf("step %q: apply changes only images, which only a cluster runs: use kubectl posnet test, "+
+				"or remove the edit and run another program with --node NAME=PATH", s.Name)
+		}
 		n = edited
 	}
 
 	return nil
+}
+
+// differOnlyInImages reports whether an edit would have an effect in a cluster, and none here.
+func differOnlyInImages(a, b *v1alpha1.PosNetworkSpec) bool {
+	return !equality.Semantic.DeepEqual(a, b) && equality.Semantic.DeepEqual(withoutImages(a), withoutImages(b))
+}
+
+func withoutImages(spec *v1alpha1.PosNetworkSpec) *v1alpha1.PosNetworkSpec {
+	spec = spec.DeepCopy()
+	spec.Image = ""
+	for i := range spec.Validators {
+		spec.Validators[i].Image = ""
+	}
+
+	return spec
 }
