@@ -12,6 +12,8 @@ import (
 	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/control/reset"
+	"github.com/posnet/posnet/node/config"
+	"github.com/posnet/posnet/node/types"
 )
 
 // checkContinuity finds out whether the chain has lost its blocks, and updates the record in the authority's Secret.
@@ -29,8 +31,8 @@ func (r *Reconciler) checkContinuity(ctx context.Context, s *observedState, out 
 		out.lacksEmptyRecord = !check.Record.HasStarted()
 	}
 
-	// A mere issue stalls no network with a change in progress, and here the validators that have left seem to leave forever.
-	if !check.CanBeginAgain() && !reset.IsUnderWay(s.network) {
+	// A mere issue stalls no network with a change in progress, and without blocks a change of the validators never ends.
+	if check.State == lifecycle.ChainLost && !reset.IsUnderWay(s.network) {
 		out.recordError(check.Issue(s.network))
 	}
 	return check
@@ -52,6 +54,21 @@ func (r *Reconciler) writeChainRecord(
 
 	cluster.add("", updated)
 	return nil
+}
+
+// addStartedFile adds the file that keeps empty nodes from beginning the chain again. It is empty rather than absent
+// while they may, because applying would not remove the key from a restored ConfigMap.
+func (s *observedState) addStartedFile(d *desiredState) {
+	var stored string
+	if peers := find[*corev1.ConfigMap](s.cluster, resources.PeersName(s.network.Name)); peers != nil {
+		stored = peers.Data[config.StartedFile]
+	}
+	s.addPeersFile(d, config.StartedFile, s.continuity.StartedFile(s.networkID(), stored))
+
+	// Only an acknowledgement must reach running pods soon. An empty volume comes with a new pod, which gets the current file.
+	if at := s.continuity.Record.Acknowledged; !at.IsZero() {
+		d.peersRevision = types.SumHash([]byte(d.peersRevision + lifecycle.LossID(at))).String()
+	}
 }
 
 // lossIssues makes a network with a lost chain Degraded and Stalled. Unlike a blocker, an issue holds up no change.

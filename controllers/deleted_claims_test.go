@@ -4,8 +4,13 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/resources"
 )
 
@@ -39,6 +44,16 @@ func TestDeletedClaimKeepsItsPod(t *testing.T) {
 			r.delete(before["alice"])
 			r.awaitCondition("alpha", v1alpha1.ConditionProgressing, "True Reconciling: starting: alice")
 			r.kubelet.InjectFaults(faults{})
+			r.awaitHold("alpha", "alice")
+			r.awaitLoss("alpha")
+
+			n := r.get("alpha")
+			loss := meta.FindStatusCondition(n.Status.Conditions, v1alpha1.ConditionChainLost).LastTransitionTime
+			patch := client.MergeFrom(n.DeepCopy())
+			metav1.SetMetaDataAnnotation(&n.ObjectMeta, conditions.AnnotationAcknowledgedLoss, lifecycle.LossID(loss.Time))
+			if err := r.client.Patch(t.Context(), n, patch); err != nil {
+				t.Fatal(err)
+			}
 			r.awaitEvent("alpha", "Warning BlocksLost: the height has fallen from")
 		})
 	}

@@ -20,13 +20,18 @@ func (s *observedState) addFaultFile(d *desiredState) (revision string) {
 	}
 
 	data := file.Encode(s.networkID())
-	for _, o := range d.objects.Shared {
-		if c, ok := o.(*corev1.ConfigMap); ok && c.Name == resources.PeersName(s.network.Name) {
-			c.Data[faultfile.Name] = string(data)
-		}
-	}
+	s.addPeersFile(d, faultfile.Name, string(data))
 
 	return types.SumHash(append(data, revision...)).String()
+}
+
+// addPeersFile adds a file to the desired ConfigMap of the peers.
+func (s *observedState) addPeersFile(d *desiredState, name, content string) {
+	for _, o := range d.objects.Shared {
+		if c, ok := o.(*corev1.ConfigMap); ok && c.Name == resources.PeersName(s.network.Name) {
+			c.Data[name] = content
+		}
+	}
 }
 
 // hasFaults reports whether status or fault file list a fault. Both then change with the time.

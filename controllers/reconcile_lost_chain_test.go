@@ -10,12 +10,14 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/protocol/liveness"
+	"github.com/posnet/posnet/node/config"
 )
 
 // runEmptyNodes lets the nodes with a pod respond as they do while they wait for a peer that may have the chain.
@@ -59,11 +61,54 @@ func (c *memoryCluster) setAcknowledgedLoss(value string) {
 	})
 }
 
+// wantHold checks whether the operator keeps empty nodes from beginning the chain again.
+func (c *memoryCluster) wantHold(want bool) {
+	c.t.Helper()
+
+	mark := get(c, resources.PeersName(alpha.Name), &corev1.ConfigMap{}).Data[config.StartedFile]
+	if isHeld := mark != "" && mark == c.network().Status.NetworkID; isHeld != want {
+		c.t.Fatalf("the file %s has %q, want a hold: %t", config.StartedFile, mark, want)
+	}
+}
+
+func TestEmptyNodesAreHeldUntilTheLossIsAcknowledged(t *testing.T) {
+	c := newChainCluster(t, 0)
+	c.wantHold(false)
+
+	for range 2 {
+		c.runChain(20, c.clock.Now())
+		c.wantHold(true)
+		c.runEmptyNodes()
+		c.wantHold(true)
+
+		revision := func() string { return get(c, podOfD, &corev1.Pod{}).Annotations[resources.AnnotationPeers] }
+		before := revision()
+		c.acknowledgeLoss()
+		c.runEmptyNodes()
+		c.wantHold(false)
+		if revision() == before {
+			t.Error("the kubelet has no reason to update the file")
+		}
+	}
+}
+
+func TestHoldOutlastsTheLossOfOneObject(t *testing.T) {
+	for name, o := range map[string]client.Object{"alpha-authority": &corev1.Secret{}, "alpha-peers": &corev1.ConfigMap{}} {
+		t.Run(name, func(t *testing.T) {
+			c := newChainCluster(t, 20)
+			c.remove(name, o)
+			c.runEmptyNodes()
+			c.wantHold(true)
+		})
+	}
+}
+
 func TestLossIsReportedByNodesThatAreNotReady(t *testing.T) {
 	c := newChainCluster(t, 20)
+	c.edit(func(s *v1alpha1.PosNetworkSpec) { s.Validators[0].Stake++ }) // a change that waits for a block
 	c.runEmptyNodes()
 
-	c.wantCondition(v1alpha1.ConditionChainLost, "True ChainLost")
+	c.wantLoss()
 	c.wantMention(v1alpha1.ConditionChainLost, conditions.AnnotationAcknowledgedLoss)
 }
 

@@ -175,7 +175,30 @@ func (r *testEnv) awaitLoss(network string) {
 	}
 }
 
-// Velero restores the pods before the network, so the chain has new blocks before the operator sees it.
+// awaitHold waits until a validator without blocks refuses to begin the chain again.
+func (r *testEnv) awaitHold(network, validator string) {
+	r.t.Helper()
+	await.NoError(r.t, validator+" waits for the lost blocks", func() error {
+		c, err := r.dial(network, validator)
+		if err != nil {
+			return err
+		}
+		defer c.Close()
+
+		status, err := c.Status(r.t.Context())
+		if status.Height > 0 || status.Voting {
+			r.t.Fatalf("%s votes on a second chain, at height %d", validator, status.Height)
+		}
+		if err == nil && (status.Ready || !strings.Contains(status.Warning, v1alpha1.ConditionChainLost)) {
+			return fmt.Errorf("ready is %t, and the warning is %q", status.Ready, status.Warning)
+		}
+		return err
+	})
+}
+
+const acknowledgeCommand = `(kubectl annotate [^;\s]+(?: [^;\s]+)*? \S+=\S+Z)`
+
+// Velero restores the pods before the network, so they run before the operator sees them.
 func TestRestoreWithoutData(t *testing.T) {
 	t.Parallel()
 	r := pluginEnv{testEnv: newEnvWithoutOperator(t)}
@@ -194,15 +217,15 @@ func TestRestoreWithoutData(t *testing.T) {
 	restored.Annotations = pod.Annotations
 	restored.Spec.NodeName = ""
 	r.create(restored)
-	await.NoError(t, "the restored pod has a block", func() error { return r.readFirstBlock("alpha", "alice") })
+	r.awaitHold("alpha", "alice")
 
 	r.restoreKinds(backup, "PodDisruptionBudget", v1alpha1.Kind, "StatefulSet")
 	r.awaitLoss("alpha")
-	height := r.get("alpha").Status.Height
-	r.await("alpha", "the nodes keep running", func(n *v1alpha1.PosNetwork) bool { return n.Status.Height > height })
+	r.awaitHold("alpha", "alice")
 
-	s.followStatus("alpha", `(kubectl annotate [^;\s]+(?: [^;\s]+)*? \S+=\S+Z)`)
+	s.followStatus("alpha", acknowledgeCommand)
 	r.awaitReady("alpha")
+	await.NoError(t, "the chain has begun again", func() error { return r.readFirstBlock("alpha", "alice") })
 	r.awaitCondition("alpha", v1alpha1.ConditionChainLost, "False Acknowledged")
 }
 
@@ -226,6 +249,7 @@ func TestRestoreOfAnEarlierReleaseWithoutData(t *testing.T) {
 	r.awaitCondition("alpha", v1alpha1.ConditionChainLost, "Unknown Unverified")
 	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Hibernate = false })
 	r.awaitLoss("alpha")
+	r.awaitHold("alpha", "alice")
 
 	s.run(s.awaitAdvice("alpha", `(kubectl posnet reset -n \S+ alpha)`) + " --yes")
 	if n := r.awaitReady("alpha"); n.Status.NetworkID == lost || meta.FindStatusCondition(n.Status.Conditions, v1alpha1.ConditionChainLost) != nil {

@@ -102,6 +102,7 @@ func (n *Node) start(ctx context.Context, o Options) error {
 	isFirstStart := firstStartReader(o)
 	initial := *o.Config
 	initial.FirstStart = isFirstStart()
+	initial.HasStarted = o.ConfigFile != nil && o.ConfigFile.HasStarted(n.network)
 
 	links := &lateMesh{}
 	n.validator = misbehavior.New(links, o.Keys.Sign, n.network)

@@ -19,6 +19,7 @@ func (n *Node) watchConfig(ctx context.Context, file *config.File, isFirstStart 
 	for pause.For(ctx, pause.Aligned(time.Now(), configPollInterval)) {
 		n.reload(file)
 		n.engine.SetFirstStart(isFirstStart())
+		n.engine.SetHasStarted(file.HasStarted(n.network))
 	}
 }
 

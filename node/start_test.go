@@ -3,6 +3,7 @@ package node
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -13,6 +14,7 @@ import (
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/test/await"
 	"github.com/posnet/posnet/test/testchain"
 )
 
@@ -77,4 +79,41 @@ func TestFirstStartFile(t *testing.T) {
 	if strings.Count(log.String(), config.FirstStartFile) != 1 {
 		t.Errorf("want one error in the log:\n%s", &log)
 	}
+}
+
+func TestEmptyValidatorObeysTheStartedFile(t *testing.T) {
+	o := soleValidator()
+	dir := t.TempDir()
+	o.Config.DataDir = filepath.Join(dir, "data")
+	mark := func(id types.Hash) {
+		must(t, os.WriteFile(filepath.Join(dir, config.StartedFile), []byte(id.String()), 0o600))
+	}
+
+	path := filepath.Join(dir, "config.json")
+	must(t, os.WriteFile(path, o.Config.Encode(), 0o600))
+	var err error
+	o.ConfigFile, err = config.Open(path)
+	must(t, err)
+
+	checkVotes := func(n *Node) error {
+		if status, err := n.Backend().Status(t.Context()); err != nil || !status.Voting {
+			return fmt.Errorf("it does not vote: %q, %w", status.Warning, err)
+		}
+		return nil
+	}
+
+	mark(o.Genesis.Network())
+	held, err := Start(t.Context(), o)
+	must(t, err)
+	must(t, held.Close())
+
+	n, err := Start(t.Context(), o)
+	must(t, err)
+	defer n.Close()
+	if checkVotes(n) == nil {
+		t.Fatal("it begins the chain again")
+	}
+
+	mark(types.SumHash([]byte("another network")))
+	await.NoError(t, "the validator votes", func() error { return checkVotes(n) })
 }

@@ -28,8 +28,8 @@ const (
 	// requires faults of a third of the stake or more.
 	ConditionDiverged = "Diverged"
 
-	// ConditionChainLost is true if the chain has lost all its blocks and begins again under the same id, for example
-	// after a restore without the data of the volumes. It stays true until a reset or an acknowledgement. A network has it
+	// ConditionChainLost is true if the chain has lost all its blocks, for example after a restore without the data of the
+	// volumes. It stays true, and the empty nodes make no block, until a reset or an acknowledgement. A network has it
 	// only after a loss, or if it has taken over the blocks of an earlier network.
 	ConditionChainLost = "ChainLost"
 

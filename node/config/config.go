@@ -111,6 +111,8 @@ type Config struct {
 	// FirstStart states that the validator has never signed on this network. It is for nodes that
 	// start without files; the others read the FirstStartFile.
 	FirstStart bool `json:"-"`
+	// HasStarted states that the chain has had a block. A node takes it from the StartedFile.
+	HasStarted bool `json:"-"`
 }
 
 // PeerList is the content of a peers file. All nodes of a network can share it, because a node

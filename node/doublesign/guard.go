@@ -12,12 +12,13 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// Config is the configuration of a Guard. All fields are required but FirstStart, RequestVotes and Permit.
-// Configured and FirstStart may change between calls of Check.
+// Config is the configuration of a Guard. All fields are required but FirstStart, HasStarted, RequestVotes and Permit.
+// Configured, FirstStart and HasStarted may change between calls of Check.
 type Config struct {
 	Self           types.PublicKey
 	Configured     []types.PublicKey // the configured peers
 	FirstStart     bool              // the user states that this validator has never signed
+	HasStarted     bool              // the chain has had a block, even if no peer has one
 	ProposeTimeout time.Duration
 	Peers          *peers.Tracker
 	Clock          clock.Clock
@@ -33,6 +34,7 @@ type Config struct {
 //
 //   - The validator has the blocks of a witness from each quorum that it may have been part of.
 //     Otherwise it could finalize a second chain. No timeout replaces this, only FirstStart.
+//     With HasStarted, it needs at least one block.
 //   - The chain is above the heights at which it may have voted. A chain that waits for this
 //     validator never gets there. It then continues from the own votes that peers have returned.
 //

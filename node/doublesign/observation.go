@@ -100,6 +100,8 @@ func (o *observation) decide(v view, c Config) verdict {
 	hasWaited := caughtUp && v.elapsed(o.caughtUpAt, maxObservationRounds*c.ProposeTimeout)
 
 	switch {
+	case c.HasStarted && v.head == 0 && !firstStart:
+		return wait // it would vote for a second block 1
 	case !v.hasWitnesses(v.head):
 		return vote.onlyIf(firstStart && caughtUp && v.elapsed(o.quorumAt, firstStartDelay))
 	case firstStart && o.maxSignedHeight == 0, len(v.others) == 0:

@@ -55,6 +55,8 @@ func TestDecide(t *testing.T) {
 		noQuorum   change = func(f *facts) { f.quorumAt = time.Time{} }
 		noWitness  change = func(f *facts) { f.view = newView(t, ownQuorum, silent) }
 		alone      change = func(f *facts) { f.view = newView(t, []uint64{1}) }
+		hasStarted change = func(f *facts) { f.HasStarted = true }
+		noBlock    change = func(f *facts) { f.head, f.announced, f.maxSignedHeight = 0, 0, 0 }
 		earlyEcho  change = func(f *facts) { f.witnessesAt = ago(voteEchoTimeout - 1) }
 	)
 	signed := func(height uint64) change { return func(f *facts) { f.maxSignedHeight = height } }
@@ -66,6 +68,10 @@ func TestDecide(t *testing.T) {
 		want    verdict
 	}{
 		"it may have signed at the next height": {[]change{signed(6)}, wait},
+		"alone, on a chain without blocks":      {[]change{alone, noBlock}, vote},
+		"alone, on a lost chain":                {[]change{alone, noBlock, hasStarted}, wait},
+		"a first start on a lost chain":         {[]change{alone, noBlock, hasStarted, firstStart}, vote},
+		"it has the blocks of a started chain":  {[]change{signed(5), hasStarted}, vote},
 		"it has signed at most at the head":     {[]change{signed(5)}, vote},
 		"own votes may be on their way":         {[]change{signed(5), earlyEcho}, wait},
 		"no quorum has reported":                {[]change{signed(0), firstStart, noQuorum}, wait},

@@ -96,6 +96,11 @@ func (e *Engine) SetFirstStart(firstStart bool) {
 	e.enqueueCall(func() { e.voting.SetFirstStart(firstStart) })
 }
 
+// SetHasStarted replaces Config.HasStarted. It has no effect on a validator that votes.
+func (e *Engine) SetHasStarted(hasStarted bool) {
+	e.enqueueCall(func() { e.voting.SetHasStarted(hasStarted) })
+}
+
 // gossip sends encoded records to all peers.
 func (e *Engine) gossip(records []byte) { e.options.Links.Broadcast(p2p.KindRecords, records) }
 

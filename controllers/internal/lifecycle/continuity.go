@@ -23,8 +23,8 @@ import (
 const copyDelay = time.Minute
 
 // Continuity decides whether the nodes still have the chain that their genesis had earlier. Nodes that all start with
-// empty volumes begin it again under the same id and keys, so only the blocks can show this: a chain is lost if its
-// first block is younger than the evidence that it had started.
+// empty volumes have the same id and keys, so only the blocks can show this: a chain is lost if it has none, or if its
+// first block is younger than the evidence that it had started. Nodes begin it again if they miss config.StartedFile.
 type Continuity struct {
 	Cluster
 	Authority *corev1.Secret           // nil if it is missing, or is not that of this chain
@@ -56,11 +56,24 @@ type ContinuityCheck struct {
 	Awaited []string
 
 	Record     ChainRecord
+	HasRecord  bool // false without the Secret
 	NeedsWrite bool // Record must be stored in the Secret
 }
 
 // CanBeginAgain is false if the chain is lost and would never get a block. Only a reset or a restore repairs that.
 func (c ContinuityCheck) CanBeginAgain() bool { return len(c.Awaited) == 0 }
+
+// StartedFile returns the next content of config.StartedFile: the id of a chain that has had a block since its last
+// acknowledged loss. Without the record, the stored content stays.
+func (c ContinuityCheck) StartedFile(network types.Hash, stored string) string {
+	switch {
+	case !c.HasRecord:
+		return stored
+	case c.Record.HasStarted(), c.Record.IsLost():
+		return network.String()
+	}
+	return ""
+}
 
 // Check returns the state of the chain. The status and the Secret both remember a loss, so either of them may be lost.
 func (c Continuity) Check() ContinuityCheck {
@@ -96,7 +109,7 @@ func (c Continuity) Check() ContinuityCheck {
 		record.StartedBy, _ = c.findNewestBlock()
 	}
 
-	check.Record = record
+	check.Record, check.HasRecord = record, true
 	check.NeedsWrite = record.String() != stored.String() || (!isStored && !isCreatedFor(c.Authority, c.Network))
 	return check
 }

@@ -60,11 +60,11 @@ func (c ContinuityCheck) lossMessage(n *v1alpha1.PosNetwork) string {
 	}
 
 	const annotation = conditions.AnnotationAcknowledgedLoss
-	message := "the chain has lost its blocks, and begins again at block 1 under the same id: its nodes have started with empty volumes. "
+	message := "the chain has lost its blocks: its nodes have started with empty volumes. "
 	if value, exists := n.Annotations[annotation]; exists && value != LossID(c.LostAt) {
 		message += fmt.Sprintf("The annotation %s has the value %.40q, which is not the time of this loss. ", annotation, value)
 	}
 
-	return message + fmt.Sprintf("%s. Or keep this one: kubectl annotate --overwrite -n %s posnet %s %s=%s",
-		remedies, n.Namespace, n.Name, annotation, LossID(c.LostAt))
+	return message + fmt.Sprintf("%s. Or accept a second chain under the same id, on which old payments are valid again: "+
+		"kubectl annotate --overwrite -n %s posnet %s %s=%s", remedies, n.Namespace, n.Name, annotation, LossID(c.LostAt))
 }

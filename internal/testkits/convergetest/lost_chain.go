@@ -79,7 +79,11 @@ func (w *world) restoreWithoutData() {
 	w.awaitLoss()
 
 	w.operator.restart(1)
-	w.wait(statusDelay)
+	w.wait(statusDelay + wipedTimeout)
+	if slices.ContainsFunc(w.nodes[:], func(n node) bool { return n.isRunning && !n.isWiped }) {
+		w.violate(6, "a node votes for a second block 1")
+	}
+
 	w.resets.request(w.chain.id.String())
 	w.await(w.resets.isComplete)
 }

@@ -70,6 +70,13 @@ func (w *world) isFirstStart(key types.PublicKey) bool {
 	return slices.Contains(list.Keys, key)
 }
 
+// isMarkedStarted reports whether the operator tells the nodes that the chain has had a block.
+func (w *world) isMarkedStarted() bool {
+	peers := find[*corev1.ConfigMap](w.api, resources.PeersName(networkKey.Name))
+
+	return peers != nil && peers.Data[config.StartedFile] == w.chain.id.String()
+}
+
 func (w *world) responds(i int) bool { return w.nodes[i].isRunning && w.now >= w.nodes[i].hangsUntil }
 
 // isReady is what a node reports. If only nodes that are down have the newest block, it cannot know that it is behind.
@@ -143,6 +150,10 @@ func (w *world) recoverVote(i int) {
 
 	if w.now <= n.readyAt+readyDelay {
 		w.safety.surprise() // its pod is ready before the operator can know that it does not vote
+	}
+
+	if n.height == 0 && w.isMarkedStarted() && !w.isFirstStart(n.key) {
+		return
 	}
 
 	hasChain := n.height == w.chain.height() || w.hasLostBlocks

@@ -51,6 +51,7 @@ type Config struct {
 type Height struct {
 	Number           uint64
 	Validators, Next *types.ValidatorSet // of this height and the next
+	IsDecided        bool                // its block is known to have existed, so this is not the end of the chain
 }
 
 // Rule collects the reports of peers. It is not safe for concurrent use.

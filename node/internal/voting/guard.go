@@ -20,11 +20,12 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// Config is the configuration of a Guard. All fields are required but FirstStart and AskForBlock.
+// Config is the configuration of a Guard. All fields are required but FirstStart, HasStarted and AskForBlock.
 type Config struct {
 	Self           types.PublicKey
 	Configured     []types.PublicKey // the configured peers at the start; see SetPeers
 	FirstStart     bool              // the user states that this validator has never signed; see SetFirstStart
+	HasStarted     bool              // the chain has had a block; see SetHasStarted
 	ProposeTimeout time.Duration
 	// AskForBlock asks all peers for a block. It is nil on a network without staking, which has no such request.
 	AskForBlock func(height uint64)
@@ -64,7 +65,7 @@ func NewGuard(c Config) *Guard {
 		Self: c.Self, ProposeTimeout: c.ProposeTimeout, Peers: c.Peers, Strict: c.AskForBlock != nil,
 	})
 	g.guard = doublesign.NewGuard(doublesign.Config{
-		Self: c.Self, Configured: c.Configured, FirstStart: c.FirstStart, ProposeTimeout: c.ProposeTimeout,
+		Self: c.Self, Configured: c.Configured, FirstStart: c.FirstStart, HasStarted: c.HasStarted, ProposeTimeout: c.ProposeTimeout,
 		Peers: c.Peers, Clock: c.Clock, Logger: c.Logger,
 		RequestVotes: g.requestVotes,
 		Permit:       g.permitVoting,
@@ -91,6 +92,9 @@ func (g *Guard) MayHaveLostChain() bool { return g.Suspended() && g.chainLost.Lo
 
 // SetFirstStart replaces Config.FirstStart. It has no effect on a validator that votes.
 func (g *Guard) SetFirstStart(firstStart bool) { g.guard.FirstStart = firstStart }
+
+// SetHasStarted replaces Config.HasStarted. It has no effect on a validator that votes.
+func (g *Guard) SetHasStarted(hasStarted bool) { g.guard.HasStarted = hasStarted }
 
 // SetPeers replaces Config.Configured.
 func (g *Guard) SetPeers(keys []types.PublicKey) { g.guard.Configured = keys }

@@ -186,6 +186,46 @@ func TestOwnVoteContradictsFirstStart(t *testing.T) {
 	}
 }
 
+func TestEmptyValidatorsOfAStartedChain(t *testing.T) {
+	startHeld := func(t *testing.T, n *parttest.Node) *Guard {
+		g := startGuard(n, nil)
+		g.SetHasStarted(true)
+		for _, name := range []string{"bob", "carol", "dave"} {
+			n.Peers.Connect(parttest.Key(name))
+			n.Peers.Report(parttest.Key(name), &peers.Status{Voting: peers.VotingSuspended})
+			g.ObserveRound(parttest.Key(name), consensus.RoundStatus{Height: 1, POLRound: types.NoRound})
+		}
+
+		if tick(t, n, g, 60); !g.MayHaveLostChain() || !strings.Contains(g.Reason(), "ChainLost") {
+			t.Fatalf("suspended %v, reason %q", g.Suspended(), g.Reason())
+		}
+		return g
+	}
+
+	t.Run("vote once the loss is accepted", func(t *testing.T) {
+		parttest.Run(t, func(t *testing.T, n *parttest.Node) {
+			g := startHeld(t, n)
+			g.SetHasStarted(false)
+			if tick(t, n, g, 1); g.Suspended() {
+				t.Errorf("it waits: %s", g.Reason())
+			}
+		})
+	})
+
+	t.Run("wait for the whole chain of a disk that returns", func(t *testing.T) {
+		parttest.Run(t, func(t *testing.T, n *parttest.Node) {
+			g := startHeld(t, n)
+			n.Peers.Report(parttest.Key("bob"), &peers.Status{Height: 40, Voting: peers.VotingAllowed})
+			for range 5 {
+				n.Commit()
+				if tick(t, n, g, 30); !g.Suspended() {
+					t.Fatalf("it votes at height %d of 40", n.Chain.Next().Height)
+				}
+			}
+		})
+	})
+}
+
 func TestFloorIsLoweredAtItsLastHeight(t *testing.T) {
 	parttest.Run(t, func(t *testing.T, n *parttest.Node) {
 		g := startWiped(n, nil)

@@ -89,6 +89,8 @@ func (g *Guard) suspensionReason() string {
 	}
 
 	switch {
+	case len(awaited) == 0 && g.lacksFirstBlock():
+		return "the chain has had blocks, but no peer has them: see the condition ChainLost of the PosNetwork"
 	case len(awaited) == 0:
 		return g.rejoinReason()
 	case g.guard.FirstStart:

@@ -9,7 +9,12 @@ import (
 
 func (g *Guard) rejoinHeight() rejoin.Height {
 	next := g.Chain.Next()
-	return rejoin.Height{Number: next.Height, Validators: next.Validators, Next: next.NextValidators}
+	return rejoin.Height{Number: next.Height, Validators: next.Validators, Next: next.NextValidators, IsDecided: g.lacksFirstBlock()}
+}
+
+// lacksFirstBlock reports whether this node waits for block 1, which is known to have existed.
+func (g *Guard) lacksFirstBlock() bool {
+	return g.guard.HasStarted && !g.guard.FirstStart && g.Chain.Head().Height == 0
 }
 
 // awaitedChains returns the peers that may have blocks which this node has lost.
@@ -23,7 +28,8 @@ func (g *Guard) awaitedChains() []types.PublicKey {
 
 // updateChainLost publishes the result of MayHaveLostChain.
 func (g *Guard) updateChainLost() {
-	g.chainLost.Store(mayHaveLostChain(g.Self, g.Chain.Next().Validators, g.Chain.Head().Height, g.awaitedChains()))
+	awaitsPeers := mayHaveLostChain(g.Self, g.Chain.Next().Validators, g.Chain.Head().Height, g.awaitedChains())
+	g.chainLost.Store(awaitsPeers || g.lacksFirstBlock())
 }
 
 // ObserveRound takes the round status of a peer. The main loop must not call it.
