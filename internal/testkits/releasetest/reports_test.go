@@ -8,6 +8,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/posnet/posnet/internal/cli/usage"
 )
 
 // TestReports compares the output of commands with that of the release, at the same block.
@@ -34,7 +36,14 @@ func (f *fixture) checkReports(group string, more ...string) {
 	for _, file := range files {
 		args := strings.Split(strings.TrimSpace(string(f.read(file))), "\n")
 		want := f.parseJSON(f.read(strings.TrimSuffix(file, ".args") + ".json"))
-		got := f.parseJSON(f.posnet(append(args, more...)...))
+
+		result := f.program().Run(f.Context(), append(args, more...)...)
+		isOfStrandedNode := group == "early" && result.ExitCode == usage.ExitUnknown
+		if result.Err != nil && !isOfStrandedNode {
+			f.Fatal(result)
+		}
+
+		got := f.parseJSON([]byte(result.Stdout))
 		if group == "late" {
 			f.allowLongerIndex(got, want)
 		}
