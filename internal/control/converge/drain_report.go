@@ -79,7 +79,9 @@ func (a *Actions) waitingNodes() (waiting []string) {
 
 // warnOfVolume reports that the drain of a node's host can end without a move. A deleted host is a failure of the pod.
 func (a *Actions) warnOfVolume(v Validator, o obstacle) {
-	if v.Placement.Host.IsDraining() {
+	isBeingReplaced := v.HasNewVolume && v.Placement.Pod.IsScheduled && !v.PodRunning // its pod ends with a deleted claim
+
+	if v.Placement.Host.IsDraining() && !isBeingReplaced {
 		message := fmt.Sprintf("the volume of %s is lost if the drain of host %s destroys its disks, because %s", v.Name, v.host(), o)
 		a.Risks = append(a.Risks, conditions.Issue{Reason: conditions.ReasonVolumeAtRisk, Message: message})
 	}

@@ -134,3 +134,19 @@ func TestLastCopyOnAnOpenHostIsNoIssue(t *testing.T) {
 		t.Errorf("got %+v", a)
 	}
 }
+
+// The user follows the advice of a blocked drain. The pod ends either with its claim, or by a restart that keeps the volume.
+func TestReplacedVolumeIsNotAtRisk(t *testing.T) {
+	for _, isReplaced := range []bool{true, false} {
+		l := movingLoop(four...)
+		l.executeOthersFrom(4002)
+		l.step()
+		l.stepAfter(time.Minute)
+
+		takeDown(l.node("a"))
+		l.node("a").HasNewVolume = isReplaced
+		if risks := l.step().Risks; (len(risks) == 0) != isReplaced {
+			t.Errorf("the claim is deleted: %v, and the risks are %v", isReplaced, risks)
+		}
+	}
+}
