@@ -126,7 +126,9 @@ func (u *clusterUpgrade) check(t *testing.T, replaceWorkers func(*testing.T)) {
 	}
 	u.staking.checkUnpunished(t)
 	u.staking.checkWarnings(t, u.quietSince)
-	u.checkWarnings(t, v1alpha1.ConditionDrainBlocked) // for the last copy of events
+
+	// The drain waits for the last copy of events. A pending rollout reports the claim that the advised command deletes.
+	u.checkWarnings(t, v1alpha1.ConditionDrainBlocked, "RolloutBlocked")
 }
 
 // replaceOneByOne adds each new worker after an old one is gone. The first drain begins just as a rollout restarts

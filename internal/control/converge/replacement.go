@@ -133,6 +133,21 @@ func (r Replacement) LateVoter() string {
 	return ""
 }
 
+// StartingVoter returns another validator that is about to return, if the chain needs the votes of this one until then.
+// For a validator that does not vote there is none, because the other one may be waiting for it.
+func (r Replacement) StartingVoter() (name string, exists bool) {
+	if !r.votes(r.validator) || r.Risk() == "" {
+		return "", false
+	}
+
+	for _, v := range r.network.Status.ValidatorStatuses {
+		if v.Starting && v.EffectiveStake > 0 && v.Name != r.validator.Name {
+			return v.Name, true
+		}
+	}
+	return "", false
+}
+
 // LeavesCopy reports whether another node that is online has the chain.
 func (r Replacement) LeavesCopy() bool {
 	return slices.ContainsFunc(r.network.Status.ValidatorStatuses, func(v v1alpha1.ValidatorStatus) bool {

@@ -119,3 +119,25 @@ func TestStepWaitsForTheOlderBlocks(t *testing.T) {
 		}
 	}
 }
+
+// A blocked drain advises --accept-risk for some events. Meanwhile the operator may be moving carol.
+func TestAcceptedRiskStillWaitsForAStartingPeer(t *testing.T) {
+	const startEnds = 200
+	carolStarts := during(0, startEnds, editStatus("carol", func(v *v1alpha1.ValidatorStatus) {
+		v.Online, v.Voting, v.Starting = false, false, true
+	}))
+	daveIsDown := editStatus("dave", func(v *v1alpha1.ValidatorStatus) { v.Online, v.Voting = false, false })
+
+	for name, tt := range map[string]struct {
+		cluster change
+		waits   bool
+	}{
+		"the chain needs dave":   {carolStarts, true},
+		"she may wait for him":   {all(carolStarts, daveIsDown), false},
+		"she is not coming back": {editStatus("carol", func(v *v1alpha1.ValidatorStatus) { v.Online, v.Voting = false, false }), false},
+	} {
+		if o := runGuard(t, daveAtRisk, tt.cluster); o.err != nil || (o.seconds >= startEnds) != tt.waits {
+			t.Errorf("%s: got %v after %d s", name, o.err, o.seconds)
+		}
+	}
+}
