@@ -215,7 +215,11 @@ func (j nightlyJob) kubectl(args ...string) error {
 }
 
 func (j nightlyJob) run(network string) error {
-	for _, container := range slices.Concat(j.pod.InitContainers, j.pod.Containers) {
+	return j.runContainers(network, slices.Concat(j.pod.InitContainers, j.pod.Containers))
+}
+
+func (j nightlyJob) runContainers(network string, containers []corev1.Container) error {
+	for _, container := range containers {
 		args := slices.Clone(container.Args)
 		args[slices.Index(args, "posnet/quickstart")] = "posnet/" + network
 		if err := j.kubectl(args...); err != nil {
@@ -251,6 +255,37 @@ func TestNightlyReset(t *testing.T) {
 	if err := job.run("sleeper"); !strings.Contains(fmt.Sprint(err), "Forbidden") || r.get("sleeper").Spec.Reset != nil {
 		t.Errorf("the role can reset another network: %v", err)
 	}
+}
+
+func TestNightlyJobFailsIfGitReplacesItsRequest(t *testing.T) {
+	t.Parallel()
+	r, s := newQuickstartEnv(t)
+	job := s.applyNightlyJob()
+
+	first := r.saveChain("quickstart")
+	if err := job.run("quickstart"); err != nil {
+		t.Fatal(err)
+	}
+	second := r.saveChain("quickstart")
+
+	// The pause keeps the request of the next night waiting.
+	steps := slices.Concat(job.pod.InitContainers, job.pod.Containers)
+	wait := slices.IndexFunc(steps, func(c corev1.Container) bool { return c.Name == "wait" })
+	r.edit("quickstart", func(s *v1alpha1.PosNetworkSpec) { s.Paused = true })
+	if err := job.runContainers("quickstart", steps[:wait]); err != nil {
+		t.Fatal(err)
+	}
+
+	r.edit("quickstart", func(s *v1alpha1.PosNetworkSpec) {
+		s.Paused = false
+		s.Reset = &v1alpha1.Reset{NetworkID: first.id}
+	})
+	r.awaitResetState("quickstart", v1alpha1.ResetComplete)
+
+	if err := job.runContainers("quickstart", steps[wait:]); err == nil {
+		t.Error("the Job has succeeded without a reset")
+	}
+	second.assertKept()
 }
 
 func TestNoFalseResetAfterARestore(t *testing.T) {

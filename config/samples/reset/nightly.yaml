@@ -27,10 +27,13 @@ spec:
               securityContext: &restricted {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
               resources: &small {requests: {cpu: 10m, memory: 32Mi}, limits: {cpu: 200m, memory: 128Mi}} # a quota can require all four
               args:
-                - get
+                - annotate
                 - posnet/quickstart
+                - posnet.dev/reset-of= # a JSON patch can only add to annotations that exist
+                - --overwrite
+                - --field-manager=posnet
                 - --output=go-template={{with .status.reset}}{{if eq .state "Waiting"}}{{template "another reset is waiting"}}{{end}}{{end}}
-            # This copies the current id into the request.
+            # This copies the current id into the request, and into an annotation that outlasts it.
             - name: request
               image: *image
               securityContext: *restricted
@@ -42,14 +45,15 @@ spec:
                 - --type=json
                 - >-
                   --patch=[{"op": "add", "path": "/spec/reset", "value": {}},
-                  {"op": "copy", "from": "/status/networkId", "path": "/spec/reset/networkId"}]
+                  {"op": "copy", "from": "/status/networkId", "path": "/spec/reset/networkId"},
+                  {"op": "copy", "from": "/status/networkId", "path": "/metadata/annotations/posnet.dev~1reset-of"}]
             - name: wait
               image: *image
               securityContext: *restricted
               resources: *small
               args: [wait, posnet/quickstart, --for=condition=Ready, --timeout=10m]
 
-          # This fails if the operator has ignored the request, for example because a restored manifest already had the same one.
+          # This fails if the id is still the same, because the operator has ignored the request or a manifest has replaced it.
           containers:
             - name: check
               image: *image
@@ -59,8 +63,8 @@ spec:
                 - get
                 - posnet/quickstart
                 - >-
-                  --output=go-template={{if or (ne .status.reset.state "Complete") (eq .status.reset.networkId .status.networkId)}}
-                  {{template "the chain was not reset: see status.reset"}}{{end}}
+                  --output=go-template={{$old := index .metadata.annotations "posnet.dev/reset-of"}}
+                  {{if or (not $old) (eq $old .status.networkId)}}{{template "the chain was not reset: see status.reset.state"}}{{end}}
 ---
 apiVersion: v1
 kind: ServiceAccount

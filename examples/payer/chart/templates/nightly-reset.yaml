@@ -24,10 +24,13 @@ spec:
             - name: idle
               {{- include "payer.kubectl" . | nindent 14 }}
               args:
-                - get
+                - annotate
                 - {{ $network }}
+                - posnet.dev/reset-of= # a JSON patch can only add to annotations that exist
+                - --overwrite
+                - --field-manager=posnet
                 - --output=go-template={{`{{with .status.reset}}{{if eq .state "Waiting"}}{{template "another reset is waiting"}}{{end}}{{end}}`}}
-            # This copies the current id into the request.
+            # This copies the current id into the request, and into an annotation that outlasts it.
             - name: request
               {{- include "payer.kubectl" . | nindent 14 }}
               args:
@@ -37,20 +40,21 @@ spec:
                 - --type=json
                 - >-
                   --patch=[{"op": "add", "path": "/spec/reset", "value": {}},
-                  {"op": "copy", "from": "/status/networkId", "path": "/spec/reset/networkId"}]
+                  {"op": "copy", "from": "/status/networkId", "path": "/spec/reset/networkId"},
+                  {"op": "copy", "from": "/status/networkId", "path": "/metadata/annotations/posnet.dev~1reset-of"}]
             - name: wait
               {{- include "payer.kubectl" . | nindent 14 }}
               args: [wait, {{ $network }}, --for=condition=Ready, --timeout=10m]
           containers:
-            # This fails if the operator has ignored the request, for example because restored values already had the same one.
+            # This fails if the id is still the same, because the operator has ignored the request or an upgrade has replaced it.
             - name: check
               {{- include "payer.kubectl" . | nindent 14 }}
               args:
                 - get
                 - {{ $network }}
                 - >-
-                  --output=go-template={{`{{if or (ne .status.reset.state "Complete") (eq .status.reset.networkId .status.networkId)}}
-                  {{template "the chain was not reset: see status.reset"}}{{end}}`}}
+                  --output=go-template={{`{{$old := index .metadata.annotations "posnet.dev/reset-of"}}
+                  {{if or (not $old) (eq $old .status.networkId)}}{{template "the chain was not reset: see status.reset.state"}}{{end}}`}}
 ---
 apiVersion: v1
 kind: ServiceAccount
