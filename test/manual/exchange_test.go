@@ -50,7 +50,7 @@ func startNetwork(t *testing.T) string {
 	g := &genesis.Genesis{
 		ProtocolVersion: genesis.ProtocolVersion,
 
-		Name: "quickstart", Time: types.TimeOf(time.Now()), Authority: types.GenerateKey().Public(),
+		Name: "quickstart", Time: types.TimeOf(time.Now()).RoundUp(), Authority: types.GenerateKey().Public(),
 		Params:     genesis.Params{BlockReward: 1, Faucet: true, FaucetMax: 1_000_000, MaxUnsignedPerSecond: 100},
 		Validators: []genesis.Validator{{Name: "alice", Key: keys.Sign.Public(), VRFKey: keys.VRF.Public(), Stake: 100}},
 	}
