@@ -108,7 +108,7 @@ func Start(o Options) (*Supervisor, error) {
 	s.planner = &planner{options: o, journal: r.Journal, ports: ports.NewAllocator(o.Ports), relays: relays}
 
 	if err := stored.WriteGitignore(dir); err != nil {
-		s.Journal.Notice(s.Name, fmt.Sprintf("git does not ignore the private keys: %v", err))
+		return nil, errors.Join(fmt.Errorf("cannot keep the private keys out of git: %w", err), s.Close())
 	}
 	if err := s.startChain(o); err != nil {
 		return nil, errors.Join(err, s.Close())
