@@ -13,12 +13,15 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"os"
+	"path/filepath"
 	"slices"
 	"syscall"
 	"testing"
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/failpoint"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -90,15 +93,33 @@ func startTestbed(t *testing.T, random *rand.Rand) *testbed {
 	})
 	a.observer = startObserver(t, n, n.Nodes[len(n.Nodes)-1])
 	n.Nodes = n.Nodes[:len(n.Nodes)-1]
-	for _, p := range n.Nodes {
-		a.restart(p)
-	}
-	a.awaitHealthy()
+	a.startFirst()
 	for _, p := range n.Nodes {
 		a.recorders = append(a.recorders, startRecorder(t, p, a.history))
 	}
 	a.load = startLoad(t, n, keys)
 	return a
+}
+
+// startFirst declares a first start until all nodes vote. They would otherwise wait for the observer's chain.
+func (a *testbed) startFirst() {
+	a.t.Helper()
+
+	for _, p := range a.network.Nodes {
+		path := filepath.Join(p.Dir, config.FirstStartFile)
+		list := config.FirstStart{Keys: []types.PublicKey{p.Config.Key}}
+		if err := os.WriteFile(path, list.Encode(), 0o600); err != nil {
+			a.t.Fatal(err)
+		}
+	}
+
+	a.awaitHealthy()
+
+	for _, p := range a.network.Nodes {
+		if err := os.Remove(filepath.Join(p.Dir, config.FirstStartFile)); err != nil {
+			a.t.Fatal(err)
+		}
+	}
 }
 
 func (a *testbed) randomNodes(count int) []*processes.Process {
