@@ -85,7 +85,9 @@ func (s *Supervisor) lostChainError() error {
 	case len(names) == 1:
 		remedy = "go back to the checkpoint with " + lines.Command("revert", names[0])
 	case len(names) > 1:
-		remedy = fmt.Sprintf("go back to a checkpoint with %s (%s lists them)", lines.Command("revert", "NAME"), lines.Command("checkpoint", "list"))
+		revert := lines.Command("revert", "NAME")
+		list := lines.Command("checkpoint", "list")
+		remedy = fmt.Sprintf("go back to a checkpoint with %s (%s lists them)", revert, list)
 	}
 
 	return fmt.Errorf("%w: %s, or start a new chain with %s", lifecycle.ErrChainLost, remedy, lines.InDir("reset", s.Name))

@@ -82,7 +82,8 @@ func (c *comparison) forkError(command func(args ...string) string) error {
 
 	remedy := fmt.Sprintf(`to start a new chain, run "%s"`, command("reset"))
 	if name, isAlone := c.loneNode(outsiders); isAlone && hasQuorumWithout(c.validators, name) {
-		remedy = fmt.Sprintf("to replace the blocks of %s with those of the others, run \"%s\"\n%s", name, command("fault", "wipe", name, "--yes"), remedy)
+		wipe := command("fault", "wipe", name, "--yes")
+		remedy = fmt.Sprintf("to replace the blocks of %s with those of the others, run \"%s\"\n%s", name, wipe, remedy)
 	}
 	return fmt.Errorf("the chain has forked: %s\n%s", strings.Join(findings, "; "), remedy)
 }
