@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/controllers/validation"
 	"github.com/posnet/posnet/devnet/manifest"
@@ -34,7 +35,10 @@ func TestManifestsOfReleases(t *testing.T) {
 }
 
 func checkReleasedManifest(t *testing.T, r releasetest.Release, source, file string) {
-	released := loadValid(t, filepath.Join(source, file))
+	// In two releases, this sample has a step that changes only the image, which a laptop does not have.
+	needsCluster := path.Base(file) == "image-rollout.yaml" && (r.Commit == releasetest.Second || r.Commit == releasetest.Third)
+
+	released := loadValid(t, filepath.Join(source, file), needsCluster)
 
 	current, err := manifest.LoadObjects([]string{filepath.Join(root, file)})
 	if err != nil {
@@ -84,8 +88,9 @@ func findManifests(t *testing.T, source string) (files []string) {
 	return files
 }
 
-// loadValid returns the objects of a file, which a laptop and a cluster must accept without a warning.
-func loadValid(t *testing.T, file string) *manifest.Objects {
+// loadValid returns the objects of a file, which a cluster must accept without a warning. So must a laptop, unless the
+// tests need a cluster: then it must refuse them.
+func loadValid(t *testing.T, file string, needsCluster bool) *manifest.Objects {
 	t.Helper()
 
 	objects, err := manifest.LoadObjects([]string{file})
@@ -98,12 +103,28 @@ func loadValid(t *testing.T, file string) *manifest.Objects {
 			t.Error(errs, objects.Notices)
 		}
 		for _, test := range objects.Tests {
-			if err := testdriver.Check(test, n); err != nil && test.Spec.Network == n.Name {
-				t.Error(err)
+			if test.Spec.Network == n.Name {
+				checkTest(t, test, n, needsCluster)
 			}
 		}
 	}
 	return objects
+}
+
+func checkTest(t *testing.T, test *v1alpha1.PosTest, n *v1alpha1.PosNetwork, needsCluster bool) {
+	t.Helper()
+
+	compiled, errs := testrun.New(test)
+	if len(errs) > 0 {
+		t.Fatal(errs)
+	}
+	if err := compiled.CheckNetwork(&n.Spec); err != nil {
+		t.Error(err)
+	}
+
+	if err := testdriver.Check(test, n); (err != nil) != needsCluster {
+		t.Errorf("a laptop returns the error %v, but whether the test needs a cluster is %t", err, needsCluster)
+	}
 }
 
 func namedInput(n *v1alpha1.PosNetwork) topology.Input {
