@@ -9,24 +9,18 @@ import (
 	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/control/converge"
-	"github.com/posnet/posnet/internal/manifests/stakeplan"
 )
 
 // loopState returns the input of the control loop.
 func (s *observedState) loopState(d *desiredState) converge.State {
-	sync := s.nodes.StakeSync
 	state := converge.State{
 		Time: s.now, Spec: &s.network.Spec, IsFrozen: d.objects == nil && !d.isSettled, IsStarting: s.isStarting(),
 		HasAuthority: !s.keys.Authority.Public().IsZero(), PollTime: s.nodes.Time, Chain: s.chain(),
-		Submissions: stakeplan.Submissions{Pending: sync.Pending, Committed: sync.Committed, MayLackEarlier: s.nodes.MayHaveEarlierRecords},
-		SubmitError: s.nodes.StakeSyncError, HasFaults: slices.ContainsFunc(s.faults.Status(), isActiveFault),
+		Submissions: s.nodes.StakeSync, SubmitError: s.nodes.StakeSyncError, HasFaults: slices.ContainsFunc(s.faults.Status(), isActiveFault),
 		ReplacesOnDrain: s.replacesOnDrain, Stored: s.network, HasTest: s.test.IsUnderWay(), LacksBudgets: !s.hasBudgets,
 	}
 	if s.faults.AreApplied() {
 		state.VotingGroups = s.faults.VotingGroups
-	}
-	for _, r := range sync.Rejected {
-		state.Submissions.Rejected = append(state.Submissions.Rejected, stakeplan.Rejection(r))
 	}
 	if g := d.topology.Genesis; g != nil {
 		state.Desired = g.Validators

@@ -13,9 +13,9 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/controllers/stakesync"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/internal/manifests/stakeplan"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -35,7 +35,7 @@ var stakeScenarios = []inputScenario{
 			c.wantMention(v1alpha1.ConditionStalled, "the pool is full")
 
 			c.poll(2)
-			c.lastPoll.StakeSync.Rejected = []stakesync.Rejected{{StakeChange: c.tracked.StakeChanges[0], Reason: "too few tokens"}}
+			c.lastPoll.StakeSync.Rejected = []stakeplan.Rejection{{StakeChange: c.tracked.StakeChanges[0], Reason: "too few tokens"}}
 			c.reconcile()
 			c.wantCondition(v1alpha1.ConditionStalled, "True StakeChangeRejected")
 			c.wantMention(v1alpha1.ConditionStalled, "too few tokens")
@@ -69,7 +69,7 @@ var stakeScenarios = []inputScenario{
 			c.edit(removeD)
 			c.chain = c.chain[:3]
 			c.poll(2)
-			c.lastPoll.MayHaveEarlierRecords = true
+			c.lastPoll.StakeSync.MayLackEarlier = true
 			c.reconcile()
 			c.wantDeleted()
 
