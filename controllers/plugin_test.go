@@ -15,9 +15,9 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers"
+	"github.com/posnet/posnet/controllers/nodemonitor"
 	plugin "github.com/posnet/posnet/internal/cli/cluster"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/control/timing"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/test/await"
 	testkube "github.com/posnet/posnet/test/kubetest"
@@ -75,8 +75,7 @@ func (r pluginEnv) follow(message, pattern string) string {
 
 // startRealTimeOperator gives polls more time than in production, so that a busy host makes no validator offline.
 func (r pluginEnv) startRealTimeOperator() {
-	var o controllers.Options
-	o.SetTiming(timing.Overrides{RequestTimeout: 10 * time.Second, ShutdownTimeout: await.Timeout})
+	o := controllers.Options{Timing: nodemonitor.Timing{RequestTimeout: 10 * time.Second}, ShutdownTimeout: await.Timeout}
 	r.requests, r.stop = r.startWithOwnTiming(o)
 }
 

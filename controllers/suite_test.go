@@ -123,7 +123,9 @@ func (r *testEnv) startManager(o controllers.Options) (*requestRecorder, func())
 	r.t.Helper()
 	r.queue = newTestQueue()
 	o.SetQueue(r.queue.create)
-	o.SetTiming(r.clock.Overrides())
+	o.Timing = r.clock.Timing()
+	o.SnapshotRetryInterval = 200 * time.Millisecond
+	o.ShutdownTimeout = await.Timeout
 	o.StatusInterval = cmp.Or(o.StatusInterval, time.Nanosecond) // the clock hardly moves
 
 	return r.startWithOwnTiming(o)

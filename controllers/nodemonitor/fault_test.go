@@ -13,7 +13,6 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/nodemonitor"
-	"github.com/posnet/posnet/internal/control/timing"
 	"github.com/posnet/posnet/node/engine"
 	"github.com/posnet/posnet/node/rpc"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -207,12 +206,10 @@ func TestBusyNode(t *testing.T) {
 	w.Targets[0].Address = serve(t, b)
 	p := newTestPoller(t)
 	poll := func() nodemonitor.Node {
-		o := timing.Of(p)
-		o.RequestTimeout = await.Timeout
+		p.SetRequestTimeout(await.Timeout)
 		if b.busy.Load() {
-			o.RequestTimeout = 50 * time.Millisecond
+			p.SetRequestTimeout(50 * time.Millisecond)
 		}
-		timing.Set(p, o)
 
 		return p.Poll(t.Context(), w).Nodes[0]
 	}

@@ -17,7 +17,6 @@ import (
 	"github.com/posnet/posnet/client/light"
 	"github.com/posnet/posnet/internal/control/mining"
 	"github.com/posnet/posnet/internal/control/poll"
-	"github.com/posnet/posnet/internal/control/timing"
 	"github.com/posnet/posnet/internal/nodeaccess/nodeurl"
 	"github.com/posnet/posnet/node/stateproof"
 	"github.com/posnet/posnet/node/types"
@@ -120,7 +119,7 @@ func TestPodsCannotSteerOrHoldRequests(t *testing.T) {
 
 				p := NewPoller(Options{})
 				if !pod.stalls {
-					timing.Set(p, timing.Overrides{RequestTimeout: time.Hour})
+					p.SetRequestTimeout(time.Hour)
 				}
 				t.Cleanup(p.Close)
 

@@ -6,8 +6,6 @@ import (
 	"sync"
 
 	apitypes "k8s.io/apimachinery/pkg/types"
-
-	"github.com/posnet/posnet/internal/control/timing"
 )
 
 // maxConcurrentPolls is the number of networks that are polled at a time. It limits the memory for responses.
@@ -16,9 +14,8 @@ const maxConcurrentPolls = 64
 // Monitor polls networks in the background. It is a manager.Runnable of controller-runtime. Its
 // methods are safe for concurrent use and do not block.
 type Monitor struct {
-	timingHolder //nolint:unused // package timing reads it
-
-	slots chan struct{} // one per network that is being polled
+	timing Timing
+	slots  chan struct{} // one per network that is being polled
 
 	mu       sync.Mutex
 	onChange func(apitypes.NamespacedName)
@@ -28,8 +25,8 @@ type Monitor struct {
 }
 
 // NewMonitor returns a monitor without networks.
-func NewMonitor() *Monitor {
-	return &Monitor{slots: make(chan struct{}, maxConcurrentPolls), networks: map[apitypes.NamespacedName]*worker{}}
+func NewMonitor(t Timing) *Monitor {
+	return &Monitor{timing: t.WithDefaults(), slots: make(chan struct{}, maxConcurrentPolls), networks: map[apitypes.NamespacedName]*worker{}}
 }
 
 // Start waits until ctx ends and then stops all polls.
@@ -68,7 +65,7 @@ func (m *Monitor) Track(name apitypes.NamespacedName, n Network) {
 	if w == nil {
 		ctx, cancel := context.WithCancel(context.Background())
 		w = &worker{monitor: m, name: name, network: n, cancel: cancel, wake: make(chan struct{}, 1)}
-		w.clock = timing.Of(m).Clock
+		w.clock = m.timing.Clock
 		m.networks[name] = w
 		w.start(ctx)
 	}

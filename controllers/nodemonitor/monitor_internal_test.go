@@ -10,7 +10,7 @@ import (
 func TestNewCursorCausesNoPoll(t *testing.T) {
 	var name apitypes.NamespacedName
 	w := &worker{wake: make(chan struct{}, 1)}
-	m := NewMonitor()
+	m := NewMonitor(Timing{})
 	m.networks[name] = w
 
 	var n Network

@@ -116,7 +116,7 @@ func hasStake(name string, want uint64) func(*nodemonitor.Snapshot) error {
 // A stopped monitor ignores calls, so that a reconcile can finish during the shutdown.
 func TestTrackAfterStop(t *testing.T) {
 	t.Parallel()
-	m := nodemonitor.NewMonitor()
+	m := nodemonitor.NewMonitor(nodemonitor.Timing{})
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 	if err := m.Start(ctx); err != nil {

@@ -11,7 +11,6 @@ import (
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/internal/control/poll"
-	"github.com/posnet/posnet/internal/control/timing"
 )
 
 // requestTimeout of all requests to one node during a poll, including a new connection. A
@@ -42,13 +41,13 @@ type Options struct {
 	OnDisconnect func()
 	// IsBrief requests no more from trusted nodes than from others.
 	IsBrief bool
+	// Timing is for tests and simulations.
+	Timing Timing
 }
 
 // Poller polls the nodes of one network. It keeps one connection to each. It must not be used
 // concurrently.
 type Poller struct {
-	timingHolder //nolint:unused // package timing reads it
-
 	options     Options
 	network     Network
 	state       poll.Poller
@@ -58,15 +57,15 @@ type Poller struct {
 	hasBackoff  bool           // OnDisconnect is not called for repeated resets, see resetHistory
 }
 
-// timingHolder has an unexported name, so that the fields that embed it have one.
-type timingHolder = timing.Holder //nolint:unused // package timing reads the fields
-
 // NewPoller returns a poller without connections.
-func NewPoller(o Options) *Poller { return &Poller{options: o} }
+func NewPoller(o Options) *Poller {
+	o.Timing = o.Timing.WithDefaults()
+	return &Poller{options: o}
+}
 
-func (p *Poller) now() time.Time { return timing.Of(p).Clock.Now() }
+func (p *Poller) now() time.Time { return p.options.Timing.Clock.Now() }
 
-func (p *Poller) timeout() time.Duration { return cmp.Or(timing.Of(p).RequestTimeout, requestTimeout) }
+func (p *Poller) timeout() time.Duration { return p.options.Timing.RequestTimeout }
 
 // Close closes all connections.
 func (p *Poller) Close() {

@@ -10,7 +10,6 @@ import (
 	"github.com/gorilla/websocket"
 	clocktesting "k8s.io/utils/clock/testing"
 
-	"github.com/posnet/posnet/internal/control/timing"
 	"github.com/posnet/posnet/test/await"
 )
 
@@ -27,8 +26,7 @@ func TestResetsDoNotHastenPolls(t *testing.T) {
 	defer node.Close()
 
 	clock := clocktesting.NewFakeClock(time.Now())
-	w := &worker{monitor: NewMonitor(), clock: clock, wake: make(chan struct{}, 1)}
-	timing.Set(w.monitor, timing.Overrides{Clock: clock, RequestTimeout: await.Timeout})
+	w := &worker{monitor: NewMonitor(Timing{Clock: clock, RequestTimeout: await.Timeout}), clock: clock, wake: make(chan struct{}, 1)}
 	p := w.newPoller()
 	defer p.Close()
 

@@ -13,7 +13,6 @@ import (
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/devnet/manifest"
-	"github.com/posnet/posnet/internal/control/timing"
 	"github.com/posnet/posnet/internal/testkits/timingtest"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/test/await"
@@ -42,9 +41,9 @@ func newTestMonitor(t *testing.T) *testMonitor {
 // newMonitorWithTimeout returns a monitor with a request timeout; 0: that of production.
 func newMonitorWithTimeout(t *testing.T, timeout time.Duration) *testMonitor {
 	t.Helper()
-	r := &testMonitor{Monitor: nodemonitor.NewMonitor(), t: t, changes: make(chan apitypes.NamespacedName, 1000)}
+	r := &testMonitor{t: t, changes: make(chan apitypes.NamespacedName, 1000)}
 	r.clock = timingtest.NewClock()
-	timing.Set(r.Monitor, timing.Overrides{Clock: r.clock, RequestTimeout: timeout})
+	r.Monitor = nodemonitor.NewMonitor(nodemonitor.Timing{Clock: r.clock, RequestTimeout: timeout})
 
 	r.OnChange(func(name apitypes.NamespacedName) { r.changes <- name })
 	ctx, cancel := context.WithCancel(context.Background())
@@ -61,8 +60,7 @@ func newMonitorWithTimeout(t *testing.T, timeout time.Duration) *testMonitor {
 
 // newTestPoller returns a poller whose requests do not time out.
 func newTestPoller(t *testing.T) *nodemonitor.Poller {
-	p := nodemonitor.NewPoller(nodemonitor.Options{})
-	timing.Set(p, timingtest.NewClock().Overrides())
+	p := nodemonitor.NewPoller(nodemonitor.Options{Timing: timingtest.NewClock().Timing()})
 	t.Cleanup(p.Close)
 
 	return p

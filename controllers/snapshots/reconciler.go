@@ -28,22 +28,22 @@ import (
 	"github.com/posnet/posnet/controllers/internal/stored"
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/internal/control/timing"
 	"github.com/posnet/posnet/node/genesis"
 )
 
-// retryInterval is the interval at which snapshots that are not ready are reconciled.
-const retryInterval = 10 * time.Second
+// defaultRetryInterval is the interval at which snapshots that are not ready are reconciled.
+const defaultRetryInterval = 10 * time.Second
 
 // labelSnapshot of a ConfigMap is the name of its PosSnapshot.
 const labelSnapshot = "posnet.dev/snapshot"
 
 // Reconciler reconciles PosSnapshots.
 type Reconciler struct {
-	client    client.Client // reads from the cache, which has no content of snapshots
-	apiReader client.Reader
-	monitor   *nodemonitor.Monitor
-	slot      chan struct{} // held while a snapshot is saved
+	client        client.Client // reads from the cache, which has no content of snapshots
+	apiReader     client.Reader
+	monitor       *nodemonitor.Monitor
+	retryInterval time.Duration
+	slot          chan struct{} // held while a snapshot is saved
 
 	mu     sync.Mutex
 	saving map[string]saveTask // by namespace
@@ -55,9 +55,13 @@ type saveTask struct {
 	cancel context.CancelFunc
 }
 
-// Add adds the controller to a manager. The monitor provides the nodes of the networks.
-func Add(m manager.Manager, monitor *nodemonitor.Monitor) error {
-	r := &Reconciler{client: m.GetClient(), apiReader: m.GetAPIReader(), monitor: monitor, slot: make(chan struct{}, 1), saving: map[string]saveTask{}}
+// Add adds the controller to a manager. The monitor provides the nodes of the networks. A retryInterval of 0
+// selects the default.
+func Add(m manager.Manager, monitor *nodemonitor.Monitor, retryInterval time.Duration) error {
+	r := &Reconciler{
+		client: m.GetClient(), apiReader: m.GetAPIReader(), monitor: monitor, retryInterval: cmp.Or(retryInterval, defaultRetryInterval),
+		slot: make(chan struct{}, 1), saving: map[string]saveTask{},
+	}
 	return ctrl.NewControllerManagedBy(m).Named("possnapshot").
 		For(stored.Kind(v1alpha1.SnapshotKind), builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		Watches(&corev1.ConfigMap{}, handler.EnqueueRequestsFromMapFunc(snapshotOf)).
@@ -91,7 +95,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	}
 	result := ctrl.Result{}
 	if content == nil && issue.Reason != reasonTooLarge {
-		result.RequeueAfter = cmp.Or(timing.Of(r.monitor).SnapshotRetryInterval, retryInterval)
+		result.RequeueAfter = r.retryInterval
 	}
 	if issue.Reason == reasonSaving && readyReason(s) == reasonSaveFailed {
 		return result, nil // the status keeps the error of the last attempt

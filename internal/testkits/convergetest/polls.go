@@ -8,11 +8,10 @@ import (
 
 	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/internal/control/poll"
-	"github.com/posnet/posnet/internal/control/timing"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
-// polls runs the monitor of one operator process. It implements timing.Simulator.
+// polls runs the monitor of one operator process. It implements nodemonitor.Simulator.
 type polls struct {
 	world   *world
 	monitor *nodemonitor.Monitor
@@ -32,8 +31,7 @@ type worker struct {
 }
 
 func (p *polls) start() *nodemonitor.Monitor {
-	p.monitor = nodemonitor.NewMonitor()
-	timing.Set(p.monitor, timing.Overrides{Clock: p.world.clock, Simulator: p, RequestTimeout: time.Hour}) // in real time
+	p.monitor = nodemonitor.NewMonitor(nodemonitor.Timing{Clock: p.world.clock, Simulator: p, RequestTimeout: time.Hour}) // in real time
 
 	return p.monitor
 }

@@ -10,7 +10,7 @@ import (
 
 	"k8s.io/utils/clock"
 
-	"github.com/posnet/posnet/internal/control/timing"
+	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/test/await"
 )
 
@@ -33,11 +33,9 @@ func NewClock() *Clock { return &Clock{now: time.Now()} }
 // requestTimeout tolerates a slow node, but lets a test outlast a request that gets no response, as the operator does.
 const requestTimeout = await.Timeout / 3
 
-// Overrides returns a timing with this clock and a long timeout for requests.
-func (c *Clock) Overrides() timing.Overrides {
-	return timing.Overrides{
-		Clock: c, RequestTimeout: requestTimeout, SnapshotRetryInterval: 2 * maxPause, ShutdownTimeout: await.Timeout,
-	}
+// Timing returns a timing with this clock and a long timeout for requests.
+func (c *Clock) Timing() nodemonitor.Timing {
+	return nodemonitor.Timing{Clock: c, RequestTimeout: requestTimeout}
 }
 
 // Now advances by the precision of a PosTest's status, which ignores an observation that is not newer than the last.
