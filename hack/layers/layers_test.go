@@ -2,10 +2,8 @@ package main
 
 import (
 	"io/fs"
-	"maps"
 	"os"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -73,24 +71,21 @@ func TestCoresOfTheManualArePure(t *testing.T) {
 	}
 }
 
-// A rule for a package that has moved would guard nothing.
-func TestGuardedPackagesExist(t *testing.T) {
-	p, err := readPolicy(repository)
-	if err != nil {
-		t.Fatal(err)
-	}
+func TestStalePathOfEachListIsFound(t *testing.T) {
+	for policy, want := range map[string]int{
+		`{layers: [a: node/pool], only: {node: node/pool$}, rules: [{in: [. !node/pool], deny: node net/http time.Now k8s.io}]}`: 0,
 
-	lists := slices.Collect(maps.Keys(p.Only))
-	for _, layer := range p.Layers {
-		lists = slices.AppendSeq(lists, maps.Values(layer))
-	}
-	for _, r := range p.Rules {
-		lists = append(lists, r.In...)
-	}
+		`layers: [a: node/moved]`:                 1,
+		`only: {node/moved: node}`:                1,
+		`only: {node: node/moved}`:                1,
+		`rules: [{in: [node !node/moved]}]`:       1,
+		`rules: [{in: [node], deny: node/moved}]`: 1,
+		`rules: [{in: [node$ docs]}]`:             2, // these directories are no packages
+	} {
+		tree := fstest.MapFS{policyFile: {Data: []byte(policy)}, "node/pool/a.go": {}, "docs/a.md": {}}
 
-	for pattern := range strings.FieldsSeq(strings.Join(lists, " ")) {
-		if _, err := fs.Stat(repository, strings.Trim(pattern, "!$")); err != nil {
-			t.Error(err)
+		if findings, err := findStalePaths(tree); err != nil || len(findings) != want {
+			t.Errorf("%s: got %q and %v, want %d findings", policy, findings, err, want)
 		}
 	}
 }

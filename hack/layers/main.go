@@ -14,9 +14,13 @@ import (
 )
 
 func main() {
-	findings, err := checkTree(os.DirFS("."))
-	if err != nil {
-		findings = append(findings, err.Error())
+	var findings []string
+	for _, check := range []func(fs.FS) ([]string, error){findStalePaths, checkTree} {
+		found, err := check(os.DirFS("."))
+		if err != nil {
+			found = append(found, err.Error())
+		}
+		findings = append(findings, found...)
 	}
 
 	if len(findings) > 0 {
@@ -31,16 +35,7 @@ func checkTree(tree fs.FS) (findings []string, err error) {
 		return nil, fmt.Errorf("%s: %w", policyFile, err)
 	}
 
-	err = fs.WalkDir(tree, ".", func(name string, entry fs.DirEntry, err error) error {
-		switch {
-		case err != nil || name == ".":
-			return err
-		case entry.IsDir() && isOutsideModule(tree, name):
-			return fs.SkipDir
-		case path.Ext(name) != ".go":
-			return nil
-		}
-
+	err = walkGoFiles(tree, func(name string) error {
 		uses, err := readUses(tree, name)
 		for _, used := range uses {
 			if reason := p.objection(name, used); reason != "" {
@@ -50,6 +45,20 @@ func checkTree(tree fs.FS) (findings []string, err error) {
 		return err
 	})
 	return findings, err
+}
+
+func walkGoFiles(tree fs.FS, visit func(name string) error) error {
+	return fs.WalkDir(tree, ".", func(name string, entry fs.DirEntry, err error) error {
+		switch {
+		case err != nil || name == ".":
+			return err
+		case entry.IsDir() && isOutsideModule(tree, name):
+			return fs.SkipDir
+		case path.Ext(name) != ".go":
+			return nil
+		}
+		return visit(name)
+	})
 }
 
 func isOutsideModule(tree fs.FS, dir string) bool {
