@@ -55,6 +55,9 @@ func run(args []string) error {
 	if err != nil {
 		return err
 	}
+	if err := checkLists(t); err != nil {
+		return err
+	}
 
 	switch args[0] {
 	case "first":

@@ -163,29 +163,6 @@ func TestPartsHaveEachTestOnce(t *testing.T) {
 	}
 }
 
-// After a package is renamed, an old pattern would silently take its tests out of the merge check.
-func TestEachPatternMatchesTests(t *testing.T) {
-	t.Chdir(root)
-	both, err := listTiers(t.Context())
-	check(t, err)
-
-	var paths []string
-	for _, path := range slices.Concat(both.first, both.second) {
-		paths = append(paths, strings.TrimPrefix(path, module))
-	}
-	for _, j := range both.otherBuilds {
-		paths = append(paths, j.subject())
-	}
-
-	for _, p := range append(slices.Clone(secondTierParts), mergePart) {
-		for _, pattern := range p.patterns {
-			if !slices.ContainsFunc(paths, part{patterns: []string{pattern}}.has) {
-				t.Errorf("the pattern %s of the part %s matches no tests", pattern, p.name)
-			}
-		}
-	}
-}
-
 func TestOnlyUsersOfTheAPIServerWaitForIt(t *testing.T) {
 	t.Chdir(root)
 	both, err := listTiers(t.Context())
