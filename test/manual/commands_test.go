@@ -16,7 +16,7 @@ import (
 )
 
 var (
-	posnetLine = regexp.MustCompile(`(?m)^(?:make posnet && bin/)?posnet (.+?)(?:\s+#.*)?$`)
+	posnetLine = regexp.MustCompile(`(?m)^(?:make posnet && )?(?:bin/)?posnet (.+?)(?:\s+#.*)?$`)
 	shellWord  = regexp.MustCompile(`'[^']*'|"[^"]*"|\S+`)
 )
 

@@ -22,14 +22,11 @@ var (
 	shellCommand = regexp.MustCompile(`(?m)^\S.*(?:\n .*)*`)
 	assignment   = regexp.MustCompile(`^\w+=`)
 	// chainQuery matches the commands that change nothing, and can come before their block on a busy host.
-	chainQuery = regexp.MustCompile(`^posnet (block|call( pool| blocks)+)$`)
-
-	// shorterSpan leaves a busy host five seconds for the three records that must not complete the span.
-	shorterSpan = strings.NewReplacer("duration('3m')", "duration('5s')", "sleep 180", "sleep 5")
+	chainQuery = regexp.MustCompile(`^posnet call( pool| blocks)+$`)
 )
 
 // TestReadmeClassroom runs the README's commands for the sample classroom with bash, Node and nc, and checks what they
-// print. Only the ports and the span differ from the text.
+// print. Only the ports differ from the text.
 func TestReadmeClassroom(t *testing.T) {
 	t.Parallel()
 	suitetest.NeedProgram(t, "node")
@@ -39,7 +36,7 @@ func TestReadmeClassroom(t *testing.T) {
 	defer r.stopNetwork()
 
 	_, text := splitReadme(t)
-	blocks := blockOrHeading.FindAllStringSubmatch(shorterSpan.Replace(text), -1)
+	blocks := blockOrHeading.FindAllStringSubmatch(text, -1)
 
 	for len(blocks) > 0 {
 		language, content := blocks[0][1], blocks[0][2]

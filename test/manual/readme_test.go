@@ -89,7 +89,7 @@ func TestReadmeCommands(t *testing.T) {
 				}
 			}
 
-			runPage(t, "README.md", parseCommands(firstNetworks), dir, 3)
+			runPage(t, "README.md", parseCommands(firstNetworks), dir, 5)
 		})
 	}
 }
