@@ -25,9 +25,9 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/apply"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/controllers/rollout"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/internal/testkits/memcluster"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/config"
@@ -99,7 +99,7 @@ func (r *testApplier) objects() []client.Object {
 	}
 	o, err := resources.New(resources.Input{
 		Network: r.network, Topology: topo, Genesis: topo.Genesis, Keys: private, Authority: key("authority"),
-		Image: "posnet.example/node:v1", Budget: rollout.Budget{Critical: []string{"alice", "bob"}},
+		Image: "posnet.example/node:v1", Budget: converge.Budget{Critical: []string{"alice", "bob"}},
 	})
 	if err != nil {
 		r.t.Fatal(err)

@@ -6,7 +6,6 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/controllers/rollout"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/internal/control/converge"
@@ -66,7 +65,7 @@ func inputWithOverrides(
 	return resources.Input{
 		Network: n, Topology: topo, Genesis: topo.Genesis, Keys: private, Authority: key("authority"),
 		Image:  "posnet.example/node:v1",
-		Budget: rollout.Budget(converge.NewForecast(stakes).Budget()),
+		Budget: converge.NewForecast(stakes).Budget(),
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/controllers/rollout"
+	"github.com/posnet/posnet/internal/control/converge"
 )
 
 func TestLastCopyHasOneBudgetThatAdmitsNoEviction(t *testing.T) {
@@ -20,7 +20,7 @@ func TestLastCopyHasOneBudgetThatAdmitsNoEviction(t *testing.T) {
 	pod := labels.Set(objects(t, input(t, n)).Validators[0].StatefulSet.Spec.Template.Labels)
 
 	var matching []policyv1.PodDisruptionBudgetSpec
-	for _, o := range resources.DisruptionBudgets(n, rollout.Budget{LastCopies: []string{"alice"}, NonCritical: 1, MaxUnavailable: 1}) {
+	for _, o := range resources.DisruptionBudgets(n, converge.Budget{LastCopies: []string{"alice"}, NonCritical: 1, MaxUnavailable: 1}) {
 		budget := o.(*policyv1.PodDisruptionBudget).Spec
 		selector, err := metav1.LabelSelectorAsSelector(budget.Selector)
 		if err != nil {

@@ -8,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/controllers/rollout"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/internal/control/converge"
@@ -64,7 +63,7 @@ func objects(t *testing.T) []string {
 	}
 	made, err := resources.New(resources.Input{
 		Network: n, Topology: topo, Genesis: topo.Genesis, Keys: keys, Authority: authority, Image: "node",
-		Budget: rollout.Budget(converge.NewForecast(shares).Budget()),
+		Budget: converge.NewForecast(shares).Budget(),
 	})
 	if err != nil {
 		t.Fatal(err)

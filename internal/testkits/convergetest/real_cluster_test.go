@@ -17,7 +17,6 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/controllers/rollout"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/node/types"
@@ -99,7 +98,7 @@ func (r *realCluster) applyBudgets(b converge.Budget, allowsCritical bool) (budg
 	r.check(r.client.DeleteAllOf(r.t.Context(), &policyv1.PodDisruptionBudget{}, kube.InNamespace(r.network.Namespace)))
 
 	r.network.Spec.Disruption.AllowQuorumLoss = &allowsCritical
-	for _, o := range resources.DisruptionBudgets(r.network, rollout.Budget(b)) {
+	for _, o := range resources.DisruptionBudgets(r.network, b) {
 		budgets = append(budgets, o.(*policyv1.PodDisruptionBudget).DeepCopy())
 		r.apply(o)
 	}

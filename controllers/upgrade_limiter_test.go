@@ -1,4 +1,4 @@
-package rollout
+package controllers
 
 import (
 	"fmt"
@@ -7,7 +7,7 @@ import (
 )
 
 func TestUpgrades(t *testing.T) {
-	var u UpgradeLimiter
+	var u upgradeLimiter
 	start := time.Unix(1_700_000_000, 0)
 	for i := range maxUpgrades {
 		if !u.Allow(fmt.Sprint(i), start) {

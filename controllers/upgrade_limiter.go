@@ -1,4 +1,4 @@
-package rollout
+package controllers
 
 import "time"
 
@@ -11,14 +11,14 @@ const (
 	upgradeTimeout = 10 * time.Minute
 )
 
-// UpgradeLimiter limits how many networks roll out a new operator release at a time. The zero
+// upgradeLimiter limits how many networks roll out a new operator release at a time. The zero
 // value is ready for use, by one goroutine at a time.
-type UpgradeLimiter struct {
+type upgradeLimiter struct {
 	lastRestart map[string]time.Time // by network, while its rollout is under way
 }
 
 // Allow reports whether a network may restart its next validator now.
-func (u *UpgradeLimiter) Allow(network string, now time.Time) bool {
+func (u *upgradeLimiter) Allow(network string, now time.Time) bool {
 	others := 0
 	for name, at := range u.lastRestart {
 		if name != network && now.Sub(at) < upgradeTimeout {
@@ -36,4 +36,4 @@ func (u *UpgradeLimiter) Allow(network string, now time.Time) bool {
 }
 
 // Done records that the rollout of a network is complete or the network was deleted.
-func (u *UpgradeLimiter) Done(network string) { delete(u.lastRestart, network) }
+func (u *upgradeLimiter) Done(network string) { delete(u.lastRestart, network) }
