@@ -35,7 +35,6 @@ func TestAdviceOnFlags(t *testing.T) {
 	t.Setenv("POSNET_IMAGE", "")
 
 	for _, step := range []struct{ args, advice string }{
-		{"--watch-namespace=games", "use --watch-namespaces"},
 		{"--watch-namespaces=games", "--image is required"},
 		{"--watch-namespaces=games --image=node", "--webhook-namespace is required"},
 	} {

@@ -77,12 +77,12 @@ func TestOptionsOfFlags(t *testing.T) {
 		return f.validate()
 	}
 
-	o, err := parse("--webhook-service=a --webhook-secret=b --webhook-cert-dir=c --webhook-port=4 " +
-		"--watch-namespace=games --pod-user=assigned --network-policies=false --image-pull-secrets=one,two")
+	o, err := parse("--webhook-cert-dir=c " +
+		"--watch-namespaces=games --pod-user=assigned --network-policies=false --image-pull-secrets=one,two")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if w := o.Webhook; w.Service != "a" || w.Secret != "b" || w.CertDir != "c" || w.Port != 4 {
+	if w := o.Webhook; w.CertDir != "c" {
 		t.Errorf("the webhook has the options %+v", w)
 	}
 	if !slices.Equal(o.WatchNamespaces, []string{"games"}) || !*o.AssignedUser || !o.NoNetworkPolicies {
@@ -94,7 +94,7 @@ func TestOptionsOfFlags(t *testing.T) {
 	}
 
 	for _, args := range []string{
-		"--webhook-port=0", "--webhook-port=65536", "--pod-user=root", "--image-pull-secrets=system/one",
+		"--pod-user=root", "--image-pull-secrets=system/one",
 		"--leader-election-lease-duration=9s",
 	} {
 		if _, err := parse(args); err == nil {

@@ -1,7 +1,6 @@
 package webhook
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -42,9 +41,7 @@ type Options struct {
 	ExtraDNSNames []string // of the webhook, if the API server is outside the cluster
 	CertDir       string   // for the certificate in use; created if missing
 	Host          string   // to listen on; empty: all
-	Port          int
-	Service       string // name of the Service; empty: posnet-webhook
-	Secret        string // name of the Secret; empty: posnet-webhook-cert
+	Port          int      // to listen on; 0: 9443, to which the Service forwards
 
 	// The operator's settings of these names, on which warnings depend.
 	ReplaceOnDrain, NoDisruptionBudgets bool
@@ -88,7 +85,7 @@ func Add(m manager.Manager, o Options, forbiddenPodLabels []string) error {
 }
 
 func (o Options) secretKey() types.NamespacedName {
-	return types.NamespacedName{Namespace: o.Namespace, Name: cmp.Or(o.Secret, secretName)}
+	return types.NamespacedName{Namespace: o.Namespace, Name: secretName}
 }
 
 // keepCertificate keeps the Secret in existence and its certificate in CertDir, until ctx ends. The rotator starts only
@@ -122,7 +119,7 @@ func (o Options) keepCertificate(ctx context.Context, m manager.Manager, startRo
 // addRotator adds what creates and renews the certificate, on all replicas. Concurrent updates cause a conflict,
 // after which the rotator reads the Secret again.
 func (o Options) addRotator(m manager.Manager, ready chan struct{}) error {
-	host := fmt.Sprintf("%s.%s.svc", cmp.Or(o.Service, serviceName), o.Namespace)
+	host := fmt.Sprintf("%s.%s.svc", serviceName, o.Namespace)
 
 	return rotator.AddRotator(m, &rotator.CertRotator{
 		SecretKey: o.secretKey(), CertDir: o.CertDir, CertName: certFile, KeyName: keyFile,
