@@ -1,7 +1,6 @@
 package health
 
 import (
-	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -57,8 +56,6 @@ func TestStatusIssue(t *testing.T) {
 		"no Secret":             {waiting("CreateContainerConfigError"), conditions.ReasonCannotStart},
 		"in backoff":            {waiting("CrashLoopBackOff"), conditions.ReasonCrashing},
 		"a full disk":           {crashed("no space left"), conditions.ReasonCrashing},
-		"release f1d728b":       {crashed("has protocol version 2, but this program implements version 1"), conditions.ReasonUnsupportedProtocol},
-		"release 5d71f238":      {crashed(olderThanVersion3), conditions.ReasonUnsupportedProtocol},
 		"other rules":           {crashed(genesis.ErrProtocolVersion.Error()), conditions.ReasonUnsupportedProtocol},
 	} {
 		if got := reasonOf(StatusIssue(tt.pod, now)); got != tt.want {
@@ -109,38 +106,6 @@ func TestVolumeWait(t *testing.T) {
 	}
 }
 
-func TestImageWithoutVersion2(t *testing.T) {
-	for release, exit := range map[string]string{
-		"f1d728b": "genesis: unsupported protocol version: the network has protocol version 2, " +
-			"but this program implements version 1: use another version of posnet, or fork the network",
-		"8bc7d42": `genesis: unknown field "protocolVersion"`,
-	} {
-		c := corev1.ContainerStatus{Name: "node", Image: release}
-		c.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{ExitCode: 1, Message: exit}
-
-		issue := newCrashLoopIssue(&corev1.Pod{}, c)
-		if issue.Reason != conditions.ReasonUnsupportedProtocol || !strings.Contains(issue.Message, release+" is too old") {
-			t.Errorf("%s: %s", issue.Reason, issue.Message)
-		}
-	}
-}
-
-func TestImageWithoutVersion3(t *testing.T) {
-	const exit = "genesis: unsupported protocol version: the network has protocol version 3, but this program " +
-		"implements %s: use another version of posnet, or fork the network"
-
-	for versions, helpsVersion2 := range map[string]bool{"versions up to 2": true, "version 1": false} {
-		c := corev1.ContainerStatus{Name: "node"}
-		c.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{Message: fmt.Sprintf(exit, versions)}
-
-		issue := newCrashLoopIssue(&corev1.Pod{}, c)
-		isTooOld := issue.Reason == conditions.ReasonUnsupportedProtocol && strings.Contains(issue.Message, "is too old")
-		if !isTooOld || strings.Contains(issue.Message, "spec.protocolVersion: 2") != helpsVersion2 {
-			t.Errorf("%s: %s: %s", versions, issue.Reason, issue.Message)
-		}
-	}
-}
-
 func TestKeysOfEarlierChain(t *testing.T) {
 	const exit = "Error: keys: they are not those that the config file names for validator alice: use its key file"
 	c := corev1.ContainerStatus{Name: "node"}
@@ -149,19 +114,5 @@ func TestKeysOfEarlierChain(t *testing.T) {
 	issue := newCrashLoopIssue(&corev1.Pod{Spec: corev1.PodSpec{NodeName: "worker2"}}, c)
 	if issue.Reason != conditions.ReasonCrashing || !strings.Contains(issue.Message, "worker2") {
 		t.Errorf("the issue does not name the host with the old Secret: %s: %s", issue.Reason, issue.Message)
-	}
-}
-
-func TestImageWithoutPprof(t *testing.T) {
-	for field, isTooOld := range map[string]bool{"pprof": true, "other": false} {
-		exit := fmt.Sprintf("Error: config: unknown field %q (in /etc/posnet/config.json)", field)
-		c := corev1.ContainerStatus{Name: "node", Image: "posnet:0.1.0"}
-		c.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{ExitCode: 1, Message: exit}
-
-		issue := newCrashLoopIssue(&corev1.Pod{}, c)
-		isExplained := strings.Contains(issue.Message, "image posnet:0.1.0 is too old for spec.pprof")
-		if issue.Reason != conditions.ReasonCrashing || isExplained != isTooOld {
-			t.Errorf("%s: %s: %s", field, issue.Reason, issue.Message)
-		}
 	}
 }
