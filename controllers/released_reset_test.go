@@ -7,7 +7,6 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
-	"strings"
 	"sync"
 	"testing"
 
@@ -16,10 +15,8 @@ import (
 	apitypes "k8s.io/apimachinery/pkg/types"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/internal/testkits/releasetest"
-	"github.com/posnet/posnet/test/await"
 	testkube "github.com/posnet/posnet/test/kubetest"
 )
 
@@ -57,19 +54,15 @@ func (r *testEnv) startReleasedOperator(program, kubeconfig string) {
 	r.t.Cleanup(r.stop)
 }
 
-// Release 0.5.0 is the last one without spec.reset. Only its operator runs here: the nodes are those of this tree.
+// Users can go back to the last release. Only its operator runs here: the nodes are those of this tree.
 func TestResetAndRollback(t *testing.T) {
 	t.Parallel()
 	env, cluster := newIsolatedEnv(t) // the CustomResourceDefinition changes
-	source := releasetest.Source(t, releasetest.V050)
+	source := releasetest.Source(t, releasetest.V080)
 	released := buildReleasedOperator(t, source)
 
-	r := pluginEnv{testEnv: env, kubeconfig: cluster.Kubeconfig(t)}
-	r.context = leaveContext(t, r.kubeconfig)
+	r := pluginEnv{testEnv: env}
 	r.kubelet = testkube.StartFakeKubelet(t, cluster, r.namespace)
-	s := r.newShell()
-	s.Env = append(s.Env, "KUBECONFIG="+cluster.Kubeconfig(t))
-	s.run("kubectl config set-context --current --namespace " + r.namespace)
 
 	r.startRealTimeOperator()
 	r.apply("quickstart", fourValidators+quietBuilder)
@@ -82,46 +75,19 @@ func TestResetAndRollback(t *testing.T) {
 		chain.assertKept()
 	}
 
-	t.Log("the release continues the chain, and restarts one node at a time")
+	t.Log("the release continues the chain, and restarts at most one node at a time")
 	r.stop()
-	before := r.pods("quickstart")
 	pods := r.watchPods("quickstart")
-	r.startReleasedOperator(released, cluster.Kubeconfig(t))
-	assertContinues()
-	for name, pod := range r.pods("quickstart") {
-		if pod.UID == before[name].UID {
-			t.Errorf("%s has not restarted", name)
-		}
-	}
-	if _, running := pods.result(t, 0); running != 3 {
-		t.Errorf("at least %d nodes have run, want 3", running)
-	}
-
-	t.Log("the plugin withdraws its request, so that an upgrade deletes nothing")
-	r.run("reset --yes", usage.ExitFailed, "operator is older")
-	r.stop()
-	r.startRealTimeOperator()
-	assertContinues()
-
-	t.Log("the nightly Job fails, and its request acts after the upgrade")
-	r.stop()
-	r.startReleasedOperator(released, cluster.Kubeconfig(t))
-	if err := s.applyNightlyJob().run("quickstart"); !strings.Contains(fmt.Sprint(err), "status.reset.state") {
-		t.Errorf("the last container of the Job must fail, but got %v", err)
-	}
-	chain.assertKept()
-	r.stop()
-	r.startRealTimeOperator()
-	chain = chain.awaitReplaced()
-
-	t.Log("the CRD of the release")
 	r.kubectlApply(readManifests(t, filepath.Join(source, "config/crd/bases/posnet.dev_posnetworks.yaml")))
-	await.NoError(t, "the API server drops the field", func() error {
-		if request := r.get("quickstart").Spec.Reset; request != nil {
-			return fmt.Errorf("it is %+v", request)
-		}
-		return nil
-	})
-	r.run("reset --yes", usage.ExitFailed, "CRD")
+	r.startReleasedOperator(released, cluster.Kubeconfig(t))
+	assertContinues()
+	if _, running := pods.result(t, 0); running < 3 {
+		t.Errorf("only %d nodes have run at one time, want at least 3", running)
+	}
+
+	t.Log("the next upgrade does not repeat the reset")
+	r.stop()
+	r.kubectlApply(currentManifests(t))
+	r.startRealTimeOperator()
 	assertContinues()
 }

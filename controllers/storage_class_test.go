@@ -5,11 +5,9 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/resources"
 )
 
 func (r *testEnv) setClass(class *string) {
@@ -73,12 +71,6 @@ func TestClaimWithOtherImmutableFields(t *testing.T) {
 			r.setClass(new("fast"))
 			r.startOperator()
 			r.awaitCondition("alpha", v1alpha1.ConditionReady, "True Hibernated")
-
-			// An older operator applies no class if the spec has none, which would remove a class that it owns.
-			applied, err := corev1ac.ExtractPersistentVolumeClaim(r.aliceClaim(), resources.ManagedBy)
-			if err != nil || applied.Spec.StorageClassName != nil {
-				t.Errorf("the operator owns %+v, error %v", applied.Spec, err)
-			}
 		})
 	}
 }

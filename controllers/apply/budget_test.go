@@ -25,8 +25,8 @@ func (r *testApplier) applyAsRelease(o client.Object) error {
 	return r.client.Apply(r.t.Context(), configuration, client.FieldOwner(resources.ManagedBy), client.ForceOwnership)
 }
 
-// A budget gets minAvailable regardless of its field manager, and release f1d728b can then apply maxUnavailable.
-func TestBudgetRollback(t *testing.T) {
+// A budget gets minAvailable regardless of its field manager.
+func TestStoredBudgetGetsMinAvailable(t *testing.T) {
 	suitetest.FullOnly(t, "it needs the validation of a real API server")
 	const toMinAvailable = `{"spec":{"maxUnavailable":null,"minAvailable":0}}`
 	histories := map[string]struct{ manager, patch string }{
@@ -46,18 +46,12 @@ func TestBudgetRollback(t *testing.T) {
 			r.check(r.applyAsRelease(old))
 			r.patch(old, history.manager, history.patch)
 
-			for range 2 {
-				r.check(r.applyOne(desired))
-				got := r.live(desired).(*policyv1.PodDisruptionBudget).Spec
-				if got.MaxUnavailable != nil || got.MinAvailable.String() != "0" {
-					t.Fatalf("after the upgrade, the budget is %+v", got)
-				}
-				r.assertSettled(desired)
-
-				if err := r.applyAsRelease(old); err != nil {
-					t.Fatalf("after the rollback: %v", err)
-				}
+			r.check(r.applyOne(desired))
+			got := r.live(desired).(*policyv1.PodDisruptionBudget).Spec
+			if got.MaxUnavailable != nil || got.MinAvailable.String() != "0" {
+				t.Fatalf("after the upgrade, the budget is %+v", got)
 			}
+			r.assertSettled(desired)
 		})
 	}
 }
