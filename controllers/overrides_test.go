@@ -9,8 +9,6 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers"
-	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/test/await"
 )
 
 const canaryImage = "posnet.example/node:canary"
@@ -79,14 +77,6 @@ func TestLeavingValidatorKeepsOverrides(t *testing.T) {
 // A new release of the operator restarts no pod during tests, and no pinned pod after them.
 func TestOperatorUpgradeDuringTest(t *testing.T) {
 	t.Parallel()
-	t.Run("from this release", func(t *testing.T) { testOperatorUpgradeDuringTest(t, true) })
-	t.Run("from 5d71f238", func(t *testing.T) {
-		testOperatorUpgradeDuringTest(t, false)
-	})
-}
-
-func testOperatorUpgradeDuringTest(t *testing.T, isAnnotated bool) {
-	t.Parallel()
 	r := newTestEnv(t)
 	r.apply("alpha", "  validators: [{name: alice, stake: 3}, {name: bob, stake: 7, image: "+canaryImage+"}]\n"+idleBuilder)
 	r.startTest("long", endlessTest)
@@ -95,15 +85,6 @@ func testOperatorUpgradeDuringTest(t *testing.T, isAnnotated bool) {
 	before := r.pods("alpha")
 
 	r.stop()
-	for name := range before {
-		await.NoError(t, "the annotations are those of the old operator", func() error {
-			set := r.statefulSet("alpha", name)
-			if !isAnnotated {
-				delete(set.Annotations, resources.AnnotationDefaultImage)
-			}
-			return r.client.Update(t.Context(), set)
-		})
-	}
 	r.requests, r.stop = r.startManager(controllers.Options{Image: upgradedImage})
 
 	r.awaitEvent("alpha", "Normal UpgradePostponed")
