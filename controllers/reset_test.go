@@ -175,13 +175,6 @@ func TestResetChangesTheGenesis(t *testing.T) {
 	r.assertContains(r.awaitResetState("alpha", v1alpha1.ResetIgnored).Message, "or copy its networkId")
 	r.awaitEvent("alpha", "Warning ResetIgnored")
 	second.assertKept()
-
-	t.Log("an older image gets a version that it knows")
-	r.apply("alpha", staking+second.request()+"  image: posnet/posnet:0.1.0\n")
-	second.awaitReplaced()
-	if version := r.get("alpha").Status.ProtocolVersion; version != 2 {
-		t.Errorf("the older image has protocol version %d", version)
-	}
 }
 
 func (r *testEnv) hasConditionMetric(condition string) bool {

@@ -30,7 +30,7 @@ type Console struct {
 	MaxBalance int64 `json:"maxBalance,omitempty"`
 
 	// guestsClosed removes all guests from the lottery, and admits no new ones while it is true. A change restarts the
-	// nodes. It requires nodes of version 0.3.0 or later. The default is false.
+	// nodes. The default is false.
 	// +optional
 	GuestsClosed bool `json:"guestsClosed,omitempty"`
 }

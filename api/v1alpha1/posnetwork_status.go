@@ -313,12 +313,12 @@ type ValidatorStatus struct {
 	OldestBlock int64 `json:"oldestBlock,omitempty"`
 
 	// executedFrom is the height of the oldest block that it stores with its events, as the node last reported it. Older
-	// blocks are backfilled. It is absent until the node has responded, and with an operator up to release 0.7.0.
+	// blocks are backfilled. It is absent until the node has responded.
 	// +optional
 	ExecutedFrom int64 `json:"executedFrom,omitempty"`
 
 	// backfill says whether the node fetches older blocks: Active, Idle, Blocked, or NoSpace if its volume holds no more.
-	// It is absent if the node is offline, or older than release 0.6.0.
+	// It is absent if the node is offline, or does not report it.
 	// +optional
 	Backfill string `json:"backfill,omitempty"`
 

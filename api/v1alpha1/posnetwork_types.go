@@ -138,14 +138,13 @@ type PosNetworkSpec struct {
 	LogLevel string `json:"logLevel,omitempty"`
 
 	// pprof serves Go profiles at /debug/pprof/ on the metrics port (TCP port 9464), without authentication.
-	// A change restarts the nodes. It requires nodes of version 0.2.0 or later. The default is false.
+	// A change restarts the nodes. The default is false.
 	// +optional
 	Pprof bool `json:"pprof,omitempty"`
 
-	// protocolVersion selects the rules of a new network, such as 2 for an older image. The default is 3 with
-	// staking, 2 with ledger.maxDataBytes, and otherwise 1. In a cluster, a network with staking defaults to 2 if
-	// one of its images is posnet:0.1.0. Until a reset, a network keeps its version, and accepts only the value of
-	// status.protocolVersion.
+	// protocolVersion selects the rules of a new network. The default is 3 with staking, 2 with ledger.maxDataBytes,
+	// and otherwise 1. If it is unset, a reset in a cluster waits while an image of the spec may lack that default.
+	// Until a reset, a network keeps its version, and accepts only the value of status.protocolVersion.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=3

@@ -392,8 +392,7 @@ spec:
                   guestsClosed:
                     description: guestsClosed removes all guests from the lottery,
                       and admits no new ones while it is true. A change restarts the
-                      nodes. It requires nodes of version 0.3.0 or later. The default
-                      is false.
+                      nodes. The default is false.
                     type: boolean
                   maxBalance:
                     default: 1000000
@@ -653,15 +652,14 @@ spec:
               pprof:
                 description: pprof serves Go profiles at /debug/pprof/ on the metrics
                   port (TCP port 9464), without authentication. A change restarts
-                  the nodes. It requires nodes of version 0.2.0 or later. The default
-                  is false.
+                  the nodes. The default is false.
                 type: boolean
               protocolVersion:
-                description: protocolVersion selects the rules of a new network, such
-                  as 2 for an older image. The default is 3 with staking, 2 with ledger.maxDataBytes,
-                  and otherwise 1. In a cluster, a network with staking defaults to
-                  2 if one of its images is posnet:0.1.0. Until a reset, a network
-                  keeps its version, and accepts only the value of status.protocolVersion.
+                description: protocolVersion selects the rules of a new network. The
+                  default is 3 with staking, 2 with ledger.maxDataBytes, and otherwise
+                  1. If it is unset, a reset in a cluster waits while an image of
+                  the spec may lack that default. Until a reset, a network keeps its
+                  version, and accepts only the value of status.protocolVersion.
                 format: int32
                 maximum: 3
                 minimum: 1
@@ -4229,8 +4227,7 @@ spec:
                     backfill:
                       description: 'backfill says whether the node fetches older blocks:
                         Active, Idle, Blocked, or NoSpace if its volume holds no more.
-                        It is absent if the node is offline, or older than release
-                        0.6.0.'
+                        It is absent if the node is offline, or does not report it.'
                       type: string
                     backfillObstacle:
                       description: backfillObstacle is the reason that the node reports
@@ -4265,7 +4262,7 @@ spec:
                       description: executedFrom is the height of the oldest block
                         that it stores with its events, as the node last reported
                         it. Older blocks are backfilled. It is absent until the node
-                        has responded, and with an operator up to release 0.7.0.
+                        has responded.
                       format: int64
                       type: integer
                     fullNode:
