@@ -155,7 +155,7 @@ func TestResetProceedsWithoutEvidence(t *testing.T) {
 			c.useStaticVolumes(corev1.PersistentVolumeReclaimDelete)
 			c.reconciler.hosts = hostcache.Cache{}
 		},
-		"the role of an earlier release": func(c *memoryCluster) {
+		"no right to list quotas and classes": func(c *memoryCluster) {
 			c.addFullQuota()
 			c.useStaticVolumes(corev1.PersistentVolumeReclaimRetain)
 			growVolumes(c)

@@ -300,7 +300,7 @@ func TestPreparedChainAloneDeletesNothing(t *testing.T) {
 	c.reconcile()
 	get(c, nextChainOfAlpha, &corev1.Secret{})
 
-	// The write of the status has failed, or an older operator has replaced it.
+	// The write of the status has failed, or a tool has replaced it.
 	update(c, alpha.Name, &v1alpha1.PosNetwork{}, func(n *v1alpha1.PosNetwork) { n.Status, n.Spec.Reset = status, nil })
 	c.wantChainKept()
 }

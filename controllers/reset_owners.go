@@ -29,8 +29,7 @@ func (r *Reconciler) releaseReset(ctx context.Context, n storedNetwork) {
 	}
 }
 
-// patchResetOwners reads the network again. The operator does not keep its managed fields, and the CRD of an earlier
-// release drops the deadline from its status.
+// patchResetOwners reads the network again, because the operator does not keep its managed fields.
 func (r *Reconciler) patchResetOwners(ctx context.Context, name client.ObjectKey) error {
 	live := stored.Kind(v1alpha1.Kind)
 	if err := r.apiReader.Get(ctx, name, live); err != nil {

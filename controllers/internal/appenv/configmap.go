@@ -1,7 +1,7 @@
 // Package appenv describes the ConfigMap from which applications take their environment. It is pure.
 //
 // The ConfigMap is not among the objects of package resources, and package lifecycle does not know its name. So a reset
-// does not delete it, it is no retained data, and no node waits for it. Release 0.6.0 leaves it alone for the same reason.
+// does not delete it, it is no retained data, and no node waits for it.
 package appenv
 
 import (

@@ -52,7 +52,7 @@ func NewSupply(name *string, classes []storagev1.StorageClass) Supply {
 	}
 }
 
-// GuessSupply is for an operator with the role of release 0.5.0, which lists neither classes nor volumes. It relies on
+// GuessSupply is for an operator that may not list classes and volumes, or whose list has failed. It relies on
 // the provisioner that has served the old claim.
 func GuessSupply(name *string, old *corev1.PersistentVolumeClaim) Supply {
 	provisioner := old.Annotations[annotationProvisioner]
