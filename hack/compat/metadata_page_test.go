@@ -10,7 +10,8 @@ import (
 	"testing"
 )
 
-const keysPage = "docs/reference/labels.md"
+// keysPages list the keys for users, and the internal ones.
+var keysPages = []string{"docs/reference/labels.md", "controllers/resources/README.md"}
 
 var (
 	// keyRow matches the first cell of a row in the page's tables.
@@ -21,29 +22,31 @@ var (
 	textExtensions = []string{".yaml", ".yml", ".tpl", ".txt", ".json", ".js", ".mjs", ".py", ".sh"}
 )
 
-// The page also has the keys of the last release, because "make compat" keeps them in the sources.
+// The pages also have the keys of the last release, because "make compat" keeps them in the sources.
 func TestPageListsAllMetadataKeys(t *testing.T) {
 	const root = "../.."
 
-	text, err := os.ReadFile(filepath.Join(root, keysPage))
-	if err != nil {
-		t.Fatal(err)
-	}
-
 	rows := map[string]int{}
-	for _, row := range keyRow.FindAllStringSubmatch(string(text), -1) {
-		rows[row[1]]++
+	for _, page := range keysPages {
+		text, err := os.ReadFile(filepath.Join(root, page))
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		for _, row := range keyRow.FindAllStringSubmatch(string(text), -1) {
+			rows[row[1]]++
+		}
 	}
 
 	sources := keysOfProduct(t, root)
 	for key, source := range sources {
 		if rows[key] != 1 {
-			t.Errorf("%s uses %s, so %s needs one row for it, but has %d", source, key, keysPage, rows[key])
+			t.Errorf("%s uses %s, so %s need one row for it, but have %d", source, key, keysPages, rows[key])
 		}
 	}
 	for key := range rows {
 		if sources[key] == "" {
-			t.Errorf("%s lists %s, which no source uses", keysPage, key)
+			t.Errorf("one of %s lists %s, which no source uses", keysPages, key)
 		}
 	}
 }
