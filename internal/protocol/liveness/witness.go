@@ -59,6 +59,15 @@ type Sighting struct {
 }
 
 // Witness decides which of the validators that are connected to one node do not count. The zero value is ready for use.
+//
+// In four cases, it may not notice that a validator is silent:
+//
+//   - On an idle chain, no validator votes, so a silent one looks like the others.
+//   - It notices no missing votes in the first seconds after the start of its node.
+//   - A validator that has prevoted in a failed round may be waiting for a longer timeout than the others. The witness
+//     waits maxVoteTimeoutSeconds for its precommit before it reports the validator, or a halt that it causes.
+//   - During an injected fault, or on a very fast chain, even a healthy validator's votes can all arrive too late.
+//     The witness may then report a silent validator only once the chain is waiting for its vote.
 type Witness struct {
 	last    Sample
 	heads   []uint64 // one per second, the oldest first; the first sample also stands for the time before it
