@@ -4,11 +4,12 @@ import (
 	"github.com/posnet/posnet/internal/protocol/archive"
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/statesync"
 )
 
 // checkArchive returns an error while this node is an archive that cannot get its next block.
-func (e *Engine) checkArchive() error {
-	if from, to := e.stateSync.MissingBlocks(); to > 0 {
+func checkArchive(stateSync *statesync.Client) error {
+	if from, to := stateSync.MissingBlocks(); to > 0 {
 		return errdefs.Unavailable.Errorf("%s", archive.ExplainGap(from, to))
 	}
 	return nil

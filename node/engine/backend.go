@@ -27,7 +27,7 @@ func (e *Engine) newBackend() *Backend {
 		Chain: e.chain, Evidence: e.evidence.Votes, Pool: e.pool, Auditor: e.auditor, Tracker: e.peers, Mesh: o.Links.Peers,
 		Consensus: e.consensusStatus.Load, IsVoting: func() bool { return !e.voting.Suspended() },
 		CheckReady: e.checkReady, Err: e.Err, Stopped: e.ctx.Done(), Voters: e.voters.Report, Now: o.Clock.Now,
-		FirstProvenHeight: e.firstProvenHeight,
+		FirstProvenHeight: func() uint64 { return e.backfill.firstProvenHeight() },
 	})}
 }
 
@@ -44,7 +44,7 @@ func (b Backend) Status(ctx context.Context) (message.Status, error) {
 
 	s.Evidence += len(b.engine.evidence.Proposals.List())
 	b.engine.addRetention(&s)
-	b.engine.addBackfill(&s)
+	b.engine.backfill.addProgress(&s)
 	s.VolumeFull = b.engine.pruner.Space.CheckBlocks() != nil
 	s.Equivocators = b.equivocators()
 	s.InvalidProposals = b.invalidProposals()

@@ -4,10 +4,16 @@ import (
 	"slices"
 	"time"
 
+	"github.com/posnet/posnet/node/admission"
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/fairness"
 	"github.com/posnet/posnet/node/internal/backfill"
+	"github.com/posnet/posnet/node/internal/health"
 	"github.com/posnet/posnet/node/internal/pruned"
 	"github.com/posnet/posnet/node/p2p"
+	"github.com/posnet/posnet/node/peers"
 	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/statesync"
 	"github.com/posnet/posnet/node/store"
 )
 
@@ -19,111 +25,129 @@ const (
 	connectingTime = 5 * time.Second
 )
 
-// initBackfill leaves e.backfill nil if the store cannot take old blocks, as one of the user's own.
-func (e *Engine) initBackfill() error {
+// backfiller fits the fetching of old blocks into the other work of the node. It tells the fetcher when new blocks
+// come first, and passes the fetched draws to the audit.
+//
+// Only maintenance may call step and mayContinueWithoutPause. The other methods are safe for concurrent use.
+type backfiller struct {
+	fetcher *backfill.Fetcher // nil if the store cannot take old blocks
+
+	auditor   *fairness.Auditor
+	hasGuests bool // then the participants of a backfilled draw are unknown
+
+	// These are only read.
+	chain     *chain.Chain
+	peers     *peers.Tracker
+	links     Links
+	admission *admission.Controller
+	stateSync *statesync.Client
+	health    *health.Monitor
+}
+
+func (e *Engine) newBackfiller() (*backfiller, error) {
 	o := &e.options
+	b := &backfiller{
+		auditor: e.auditor, hasGuests: o.Genesis.Params.Guests,
+		chain: e.chain, peers: e.peers, links: o.Links, admission: e.admission, stateSync: e.stateSync, health: e.health,
+	}
+
 	firstExecuted, err := e.chain.FirstDrawHeight()
 	if err != nil {
-		return err
+		return nil, err
 	}
-	e.auditor.Reset(firstExecuted)
+	b.auditor.Reset(firstExecuted)
 
 	db, ok := o.Data.Store.(store.Backfiller)
 	if !ok {
-		return nil
+		return b, nil
 	}
 
-	e.backfill, err = backfill.New(backfill.Config{
+	b.fetcher, err = backfill.New(backfill.Config{
 		Genesis: o.Genesis, Store: db, Retention: e.pruner, Links: o.Links, Peers: e.peers, Clock: e.clock, Logger: e.log,
-		IsCatchingUp: e.isCatchingUp, IsDeciding: e.isDeciding, IsConnecting: e.isConnecting,
+		IsCatchingUp: b.isCatchingUp, IsDeciding: b.isDeciding, IsConnecting: b.isConnecting, OnDraws: b.auditDraws,
 		Wake: e.wakeMaintenance, OnInvalid: e.metrics.invalidMessages.Inc,
 		OnStored: func(blocks int) {
 			e.metrics.backfilled.Add(float64(blocks))
 			e.chain.AnnounceOlderBlocks()
 		},
-		OnDraws: e.auditBackfilled,
 	})
-	return err
+	return b, err
 }
 
-// auditBackfilled adds the draws from a height on to the audit, unless their participants are unknown.
-func (e *Engine) auditBackfilled(first uint64) {
-	if !e.options.Genesis.Params.Guests {
-		e.auditor.Extend(first)
+// auditDraws adds the draws from a height on to the audit, unless their participants are unknown.
+func (b *backfiller) auditDraws(first uint64) {
+	if !b.hasGuests {
+		b.auditor.Extend(first)
 	}
 }
 
-func (e *Engine) firstProvenHeight() uint64 {
-	if e.backfill == nil {
-		return e.chain.EarliestHeight()
-	}
-	return e.backfill.FirstProvenHeight()
-}
-
-// WillHave reports whether the node is fetching a block or its draw, or has just got it.
-func (b *Backend) WillHave(height uint64, isDraw bool) bool {
-	return b.engine.backfill != nil && b.engine.backfill.WillHave(pruned.Missing{Height: height, IsDraw: isDraw})
-}
-
-// isCatchingUp reports whether block sync has work. A single peer cannot pretend that. It is safe for concurrent use.
-func (e *Engine) isCatchingUp() bool {
-	view := e.chain.View()
+// isCatchingUp reports whether block sync has work. A single peer cannot pretend that.
+func (b *backfiller) isCatchingUp() bool {
+	view := b.chain.View()
 	head := view.Head()
 	view.Close()
 
-	isBehind := e.peers.Heights(head.Height, head.Next.Validators).Confirmed > head.Height+maxBackfillLag
-	isStranded := e.checkArchive() != nil
+	isBehind := b.peers.Heights(head.Height, head.Next.Validators).Confirmed > head.Height+maxBackfillLag
+	isStranded := checkArchive(b.stateSync) != nil
 	return isBehind && !isStranded
 }
 
-// isConnecting is safe for concurrent use.
-func (e *Engine) isConnecting() bool {
+// isConnecting reports whether the node has just started, and some peer has not reported its blocks yet.
+func (b *backfiller) isConnecting() bool {
 	// The status of a peer can arrive on its first link, before the second is up. A lost link resets Earliest.
 	isSilent := func(p p2p.PeerInfo) bool {
-		peer := e.peers.Get(p.Key)
+		peer := b.peers.Get(p.Key)
 		return !peer.Connected || peer.Earliest == 0
 	}
 
-	return e.health.Uptime() < connectingTime && slices.ContainsFunc(e.options.Links.Peers(), isSilent)
+	return b.health.Uptime() < connectingTime && slices.ContainsFunc(b.links.Peers(), isSilent)
 }
 
-// stepBackfill reports whether there was any work.
-func (e *Engine) stepBackfill() bool {
-	if e.backfill == nil {
-		return false
-	}
+func (b *backfiller) isDeciding() bool { return !b.admission.DecidingSince().IsZero() }
 
-	busy, err := e.backfill.Step()
-	if err != nil {
-		e.fail(err)
+// step reports whether there was any work. An error is fatal.
+func (b *backfiller) step() (bool, error) {
+	if b.fetcher == nil {
+		return false, nil
 	}
-	return busy
+	return b.fetcher.Step()
 }
 
-// mayBackfillWithoutPause reports whether old blocks are being stored while the validators decide on no new one. A
+// mayContinueWithoutPause reports whether old blocks are being stored while the validators decide on no new one. A
 // replacement of nodes waits for those blocks.
-func (e *Engine) mayBackfillWithoutPause() bool {
-	return e.backfill != nil && e.backfill.WasBusy() && !e.isDeciding()
+func (b *backfiller) mayContinueWithoutPause() bool {
+	return b.fetcher != nil && b.fetcher.WasBusy() && !b.isDeciding()
 }
 
-func (e *Engine) isDeciding() bool { return !e.admission.DecidingSince().IsZero() }
+func (b *backfiller) firstProvenHeight() uint64 {
+	if b.fetcher == nil {
+		return b.chain.EarliestHeight()
+	}
+	return b.fetcher.FirstProvenHeight()
+}
 
-// addBackfill adds the progress of backfill to a status.
-func (e *Engine) addBackfill(s *message.Status) {
-	if e.backfill == nil {
+// addProgress adds the progress of backfill to a status.
+func (b *backfiller) addProgress(s *message.Status) {
+	if b.fetcher == nil {
 		return
 	}
 
-	progress, earliest := e.backfill.Status()
+	progress, earliest := b.fetcher.Status()
 	s.Backfill = &progress
 	s.EarliestHeight = min(earliest, s.Height+1) // a snapshot can have been installed meanwhile
 }
 
-func (e *Engine) remainingBackfill() float64 {
-	if e.backfill == nil {
+func (b *backfiller) remainingBlocks() uint64 {
+	if b.fetcher == nil {
 		return 0
 	}
 
-	progress, _ := e.backfill.Status()
-	return float64(progress.Remaining)
+	progress, _ := b.fetcher.Status()
+	return progress.Remaining
+}
+
+// WillHave reports whether the node is fetching a block or its draw, or has just got it.
+func (b *Backend) WillHave(height uint64, isDraw bool) bool {
+	fetcher := b.engine.backfill.fetcher
+	return fetcher != nil && fetcher.WillHave(pruned.Missing{Height: height, IsDraw: isDraw})
 }

@@ -113,8 +113,8 @@ func (e *Engine) start() {
 func (e *Engine) tick() {
 	e.blockSync.Poll()
 	e.stateSync.Poll()
-	if e.backfill != nil {
-		e.backfill.Poll()
+	if e.backfill.fetcher != nil {
+		e.backfill.fetcher.Poll()
 	}
 	e.voting.Check()
 	e.voting.Explain()

@@ -44,7 +44,7 @@ func (e *Engine) pauseMaintenance(d time.Duration) {
 	over := make(chan struct{})
 	e.clock.AfterFunc(d, func() { close(over) })
 
-	for !e.mayBackfillWithoutPause() {
+	for !e.backfill.mayContinueWithoutPause() {
 		select {
 		case <-e.wake: // as after each commit; no work is missed, because maintain runs after the pause
 		case <-over:
@@ -86,7 +86,10 @@ func (e *Engine) maintain() bool {
 		}
 	}
 
-	backfilled := e.stepBackfill()
+	backfilled, err := e.backfill.step()
+	if err != nil {
+		e.fail(err)
+	}
 	return served || audited || derived || pruned || backfilled
 }
 

@@ -38,7 +38,9 @@ func newMetrics(r prometheus.Registerer, e *Engine) *metrics {
 	}, func() float64 { return float64(e.pool.DroppedTotal()) })
 	gauge("chain_height", "Height of the newest committed block.", func() float64 { return float64(e.backend.Head()) })
 	gauge("chain_earliest_height", "Height of the oldest block that is kept.", func() float64 { return float64(e.chain.EarliestHeight()) })
-	gauge("backfill_remaining_blocks", "Older blocks that the node should keep and that a peer offers.", e.remainingBackfill)
+	gauge("backfill_remaining_blocks", "Older blocks that the node should keep and that a peer offers.", func() float64 {
+		return float64(e.backfill.remainingBlocks())
+	})
 	gauge("pool_records", "Records that the next block could include.", func() float64 { return float64(e.pool.Stats().Size) })
 	gauge("pool_bytes", "Encoded bytes of the records that the next block could include.", func() float64 { return float64(e.pool.Stats().Bytes) })
 	gauge("pool_queued_records", "Records that wait for a lower nonce of their signer.", func() float64 { return float64(e.pool.Stats().Queued) })

@@ -43,7 +43,7 @@ func (e *Engine) checkSpace() {
 
 // checkReady returns an error if the node is not ready to serve clients. A full volume explains any lag.
 func (e *Engine) checkReady() error {
-	return cmp.Or(e.pruner.Space.CheckBlocks(), e.checkArchive(), e.health.CheckReady())
+	return cmp.Or(e.pruner.Space.CheckBlocks(), checkArchive(e.stateSync), e.health.CheckReady())
 }
 
 // stagingStore makes state sync wait for space.
