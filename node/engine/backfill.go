@@ -65,7 +65,7 @@ func (e *Engine) newBackfiller() (*backfiller, error) {
 	b.fetcher, err = backfill.New(backfill.Config{
 		Genesis: o.Genesis, Store: db, Retention: e.pruner, Links: o.Links, Peers: e.peers, Clock: e.clock, Logger: e.log,
 		IsCatchingUp: b.isCatchingUp, IsDeciding: b.isDeciding, IsConnecting: b.isConnecting, OnDraws: b.auditDraws,
-		Wake: e.wakeMaintenance, OnInvalid: e.metrics.invalidMessages.Inc,
+		Wake: func() { e.maintenance.wake() }, OnInvalid: e.metrics.invalidMessages.Inc,
 		OnStored: func(blocks int) {
 			e.metrics.backfilled.Add(float64(blocks))
 			e.chain.AnnounceOlderBlocks()

@@ -76,7 +76,7 @@ func (e *Engine) RunPending() {
 	if !e.started {
 		e.start()
 	}
-	for !e.stopping() && (e.processNext() || e.admission.VerifyNext() || e.maintain()) {
+	for !e.stopping() && (e.processNext() || e.admission.VerifyNext() || e.maintenance.step()) {
 	}
 }
 

@@ -3,12 +3,36 @@ package engine
 import (
 	"time"
 
+	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/fairness"
+	"github.com/posnet/posnet/node/internal/eventlog"
 	"github.com/posnet/posnet/node/internal/pruning"
+	"github.com/posnet/posnet/node/statesync"
 )
 
-// maxMaintenance is how long maintenance works before it pauses for as long. It then does not
-// delay other work, for example after a restart with many blocks to audit.
-const maxMaintenance = 10 * time.Millisecond
+const (
+	// maxMaintenance is how long maintenance works before it pauses for as long. It then does not
+	// delay other work, for example after a restart with many blocks to audit.
+	maxMaintenance = 10 * time.Millisecond
+	// auditBatchSize is the number of draws per step of maintenance. The pruner's look at the volume costs as much as one.
+	auditBatchSize = 32
+)
+
+// maintenance does the work that no block waits for: it serves snapshots, audits draws, derives old events, prunes
+// and backfills. It has a goroutine of its own, so that this work never blocks the main loop. Any goroutine may
+// call wake.
+type maintenance struct {
+	*runner
+
+	chain          *chain.Chain // only read
+	snapshotServer *statesync.Server
+	auditor        *fairness.Auditor
+	events         *eventlog.Log
+	pruner         *pruning.Pruner
+	backfill       *backfiller
+
+	wakeups chan struct{} // holds one: there may be work
+}
 
 func newPruner(o Options) *pruning.Pruner {
 	return pruning.New(pruning.Config{
@@ -16,99 +40,92 @@ func newPruner(o Options) *pruning.Pruner {
 	})
 }
 
-// runMaintenance does work that no block waits for, with at most half a core. Between blocks, backfill can take two.
-func (e *Engine) runMaintenance() {
-	if e.pruner.Space.IsLimited() {
-		e.every(spaceCheckInterval, e.checkSpace)
-	}
-
-	for !e.stopping() {
-		start, busy := e.clock.Now(), true
-		for busy && e.clock.Now().Sub(start) < maxMaintenance {
-			busy = e.maintain()
+// run works until the engine stops, with at most half a core. Between blocks, backfill can take two.
+func (m *maintenance) run() {
+	for !m.stopping() {
+		start, busy := m.clock.Now(), true
+		for busy && m.clock.Now().Sub(start) < maxMaintenance {
+			busy = m.step()
 		}
 		if busy {
-			e.pauseMaintenance(e.clock.Now().Sub(start))
+			m.pause(m.clock.Now().Sub(start))
 			continue
 		}
 
 		select {
-		case <-e.wake:
-		case <-e.ctx.Done():
+		case <-m.wakeups:
+		case <-m.ctx.Done():
 		}
 	}
 }
 
-// pauseMaintenance waits for a time. During backfill, it waits at most until the validators have decided on their block.
-func (e *Engine) pauseMaintenance(d time.Duration) {
+// pause waits for a time. During backfill, it waits at most until the validators have decided on their block.
+func (m *maintenance) pause(d time.Duration) {
 	over := make(chan struct{})
-	e.clock.AfterFunc(d, func() { close(over) })
+	m.clock.AfterFunc(d, func() { close(over) })
 
-	for !e.backfill.mayContinueWithoutPause() {
+	for !m.backfill.mayContinueWithoutPause() {
 		select {
-		case <-e.wake: // as after each commit; no work is missed, because maintain runs after the pause
+		case <-m.wakeups: // as after each commit; no work is missed, because a step follows the pause
 		case <-over:
 			return
-		case <-e.ctx.Done():
+		case <-m.ctx.Done():
 			return
 		}
 	}
 }
 
-// wakeMaintenance announces work for maintain.
-func (e *Engine) wakeMaintenance() {
+// wake announces work. It never waits.
+func (m *maintenance) wake() {
 	select {
-	case e.wake <- struct{}{}:
+	case m.wakeups <- struct{}{}:
 	default:
 	}
 }
 
-// maintain serves a request for a snapshot, audits draws, derives old events, prunes a block, and backfills. It reports
+// step serves a request for a snapshot, audits draws, derives old events, prunes a block, and backfills. It reports
 // whether there was anything to do. Each call does all of them, so that peers cannot stop the others by requests.
-func (e *Engine) maintain() bool {
-	served, audited := e.snapshotServer.Work(), e.auditBatch()
-	derived, err := e.events.Step()
+func (m *maintenance) step() bool {
+	served, audited := m.snapshotServer.Work(), m.auditBatch()
+	derived, err := m.events.Step()
 	if err != nil {
-		e.fail(err)
+		m.fail(err)
 		return false
 	}
 
-	wanted := min(e.snapshotServer.Oldest(), e.events.FirstNeededHeight())
-	pruned, err := e.pruner.Step(e.auditor.FirstNeededHeight(), wanted)
+	wanted := min(m.snapshotServer.Oldest(), m.events.FirstNeededHeight())
+	pruned, err := m.pruner.Step(m.auditor.FirstNeededHeight(), wanted)
 	if err != nil {
-		e.fail(err)
+		m.fail(err)
 		return false
 	}
-	if newest := e.snapshotServer.Newest(); pruned && newest > 0 && newest+1 < e.chain.EarliestHeight() {
+	if newest := m.snapshotServer.Newest(); pruned && newest > 0 && newest+1 < m.chain.EarliestHeight() {
 		select {
-		case e.calls <- e.replaceSnapshot:
+		case m.calls <- m.replaceSnapshot:
 		default: // the main loop may be waiting for the pruner
 		}
 	}
 
-	backfilled, err := e.backfill.step()
+	backfilled, err := m.backfill.step()
 	if err != nil {
-		e.fail(err)
+		m.fail(err)
 	}
 	return served || audited || derived || pruned || backfilled
 }
 
-// auditBatchSize is the number of draws per round of maintenance. The pruner's look at the volume costs as much as one.
-const auditBatchSize = 32
-
 // auditBatch reports whether there was a draw to audit.
-func (e *Engine) auditBatch() bool {
+func (m *maintenance) auditBatch() bool {
 	audited := 0
-	for audited < auditBatchSize && e.auditor.AuditNext() {
+	for audited < auditBatchSize && m.auditor.AuditNext() {
 		audited++
 	}
 	return audited > 0
 }
 
 // replaceSnapshot takes a snapshot after the limit in bytes or a lack of space has cost the last one its blocks. The next commit would do
-// that too, but it may wait for a validator that needs the snapshot.
-func (e *Engine) replaceSnapshot() {
-	if err := e.snapshotServer.TakeSnapshot(e.chain.PersistedStateHeight()); err != nil {
-		e.fail(err)
+// that too, but it may wait for a validator that needs the snapshot. It runs on the main loop.
+func (m *maintenance) replaceSnapshot() {
+	if err := m.snapshotServer.TakeSnapshot(m.chain.PersistedStateHeight()); err != nil {
+		m.fail(err)
 	}
 }

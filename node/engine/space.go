@@ -18,7 +18,7 @@ const (
 func (e *Engine) awaitSpace(size int) bool {
 	for !e.pruner.Space.Request(size) {
 		e.health.Beat() // a restart would not help
-		e.wakeMaintenance()
+		e.maintenance.wake()
 
 		retry := make(chan struct{})
 		e.clock.AfterFunc(spaceRetryDelay, func() { close(retry) })
@@ -35,10 +35,16 @@ func (e *Engine) awaitSpace(size int) bool {
 	return true
 }
 
-// checkSpace makes the node follow changes of its volume.
-func (e *Engine) checkSpace() {
-	e.builder.Limits.Bytes = min(e.options.Config.Builder.MaxBytes, e.pruner.Space.MaxBlockBytes())
-	e.wakeMaintenance()
+// watchSpace makes the node follow changes of its volume.
+func (e *Engine) watchSpace() {
+	if !e.pruner.Space.IsLimited() {
+		return
+	}
+
+	e.every(spaceCheckInterval, func() {
+		e.builder.Limits.Bytes = min(e.options.Config.Builder.MaxBytes, e.pruner.Space.MaxBlockBytes())
+		e.maintenance.wake()
+	})
 }
 
 // checkReady returns an error if the node is not ready to serve clients. A full volume explains any lag.
