@@ -75,7 +75,7 @@ func (e *Engine) sign(a consensus.Sign) []consensus.Event {
 	e.sendMessage(a.To, message)
 	e.duties.OnSigned(message)
 	if vote, ok := message.(*types.Vote); ok {
-		e.voteBatcher.addOwn(vote, e.chain.Next().Validators)
+		e.inbox.voteBatcher.addOwn(vote, e.chain.Next().Validators)
 		e.auditOwnVote(vote)
 	}
 
