@@ -107,9 +107,8 @@ func (n *Node) start(ctx context.Context, o Options) error {
 	links := &lateMesh{}
 	n.validator = misbehavior.New(links, o.Keys.Sign, n.network)
 	n.engine, err = engine.New(engine.Options{
-		Genesis: o.Genesis, Config: &initial, Keys: o.Keys, Data: data, Links: n.validator, Censor: n.validator.Censor,
-		Forge: n.validator.Forge, Withholds: n.validator.Withholds, Logger: o.Logger, Registry: registry, Version: o.Version,
-		HasFaults: func() bool { return n.injector.IsActive() }, HasEquivocated: n.validator.HasEquivocated, Clock: o.Clock,
+		Genesis: o.Genesis, Config: &initial, Keys: o.Keys, Data: data, Links: n.validator, Faults: orderedFaults{n.validator, n},
+		Logger: o.Logger, Registry: registry, Version: o.Version, Clock: o.Clock,
 	})
 	if err != nil {
 		return err
@@ -297,6 +296,15 @@ func (n *Node) Err() error { return n.engine.Err() }
 // Close stops the node. All committed blocks and signed messages are on disk. It can be called more
 // than once.
 func (n *Node) Close() error { return n.close() }
+
+// orderedFaults implements engine.Faults. It reaches the injector through the node, because the injector is created
+// after the engine.
+type orderedFaults struct {
+	*misbehavior.Validator
+	node *Node
+}
+
+func (f orderedFaults) HasFaults() bool { return f.node.injector.IsActive() }
 
 // lateMesh breaks the cycle between engine and mesh, which need each other. It is used only after
 // both exist.

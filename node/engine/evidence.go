@@ -53,7 +53,7 @@ func (b *Backend) invalidProposals() (out []message.InvalidProposal) {
 // auditOwnVote passes a sent vote to the audit, unless peers may have counted a conflicting one instead. The audit
 // counts a missing prevote for every block.
 func (e *Engine) auditOwnVote(vote *types.Vote) {
-	if e.options.HasEquivocated == nil || !e.options.HasEquivocated(vote.Height) {
+	if !e.options.Faults.HasEquivocated(vote.Height) {
 		e.voteAudit.Observe(vote, e.chain.Next().Validators)
 	}
 }

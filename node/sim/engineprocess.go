@@ -57,9 +57,8 @@ func (p *engineProcess) resume() {
 	var err error
 	p.engine, err = engine.New(engine.Options{
 		Genesis: p.w.reference.genesis, Config: &config, Keys: own.Keys, Data: p.data,
-		Links: checkedLinks{p.misbehavior, p}, Censor: p.misbehavior.Censor, Forge: p.misbehavior.Forge, Withholds: p.misbehavior.Withholds,
-		Clock: engineClock{p}, Logger: p.logger(), SnapshotInterval: p.w.Engines.SnapshotInterval, HasFaults: p.hasFaultyLink,
-		HasEquivocated: p.misbehavior.HasEquivocated,
+		Links: checkedLinks{p.misbehavior, p}, Faults: engineFaults{p.misbehavior, p},
+		Clock: engineClock{p}, Logger: p.logger(), SnapshotInterval: p.w.Engines.SnapshotInterval,
 	})
 	if err != nil {
 		p.w.fail("%s cannot start: %v", p.name, err)
@@ -227,6 +226,14 @@ func (l engineLinks) Peers() (list []p2p.PeerInfo) {
 	}
 	return list
 }
+
+// engineFaults implements engine.Faults.
+type engineFaults struct {
+	*misbehavior.Validator
+	process *engineProcess
+}
+
+func (f engineFaults) HasFaults() bool { return f.process.hasFaultyLink() }
 
 // engineClock implements clock.Clock.
 type engineClock struct{ *engineProcess }

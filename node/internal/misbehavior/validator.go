@@ -110,7 +110,7 @@ func clone(effect *message.FaultEffect) *message.FaultEffect {
 	return &copied
 }
 
-// Censor implements engine.Options.Censor.
+// Censor implements engine.Faults.
 func (v *Validator) Censor(height uint64) bool {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -123,7 +123,7 @@ func (v *Validator) Censor(height uint64) bool {
 	return true
 }
 
-// Forge implements engine.Options.Forge.
+// Forge implements engine.Faults.
 func (v *Validator) Forge(height uint64) (number uint64, isOrdered bool) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -138,10 +138,10 @@ func (v *Validator) Forge(height uint64) (number uint64, isOrdered bool) {
 	return number, true
 }
 
-// Withholds implements engine.Options.Withholds.
+// Withholds implements engine.Faults.
 func (v *Validator) Withholds() bool { return v.Misbehavior().Withhold != nil }
 
-// HasEquivocated implements engine.Options.HasEquivocated.
+// HasEquivocated implements engine.Faults.
 func (v *Validator) HasEquivocated(height uint64) bool {
 	v.mu.Lock()
 	defer v.mu.Unlock()
