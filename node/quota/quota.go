@@ -4,7 +4,6 @@
 package quota
 
 import (
-	"cmp"
 	"context"
 	"math"
 	"net"
@@ -129,13 +128,13 @@ func newShare(q *Quota, address string, size int64, revoke func()) *Share {
 	return &Share{quota: q, size: size, origin: fairqueue.Origin(address), revoke: revoke}
 }
 
-// take enters s if there is room, or if revoking others makes room. inUse allows
+// take enters s if there is room, or if revoking others makes room. mayRevokeInUse allows
 // revoking shares that are not idle.
-func (q *Quota) take(s *Share, inUse bool) *Share {
+func (q *Quota) take(s *Share, mayRevokeInUse bool) *Share {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	for q.free < s.size {
-		victim := q.victim(s, inUse)
+		victim := q.victim(s, mayRevokeInUse)
 		if victim == nil {
 			return nil
 		}
@@ -148,20 +147,48 @@ func (q *Quota) take(s *Share, inUse bool) *Share {
 	return s
 }
 
-// victim returns the share that gives way to s, or nil.
-func (q *Quota) victim(s *Share, inUse bool) *Share {
+// victim returns the share that gives way to the new share s, or nil. mayRevokeInUse allows shares that are not idle.
+//
+// A client must not gain by asking more often than others. So victim compares what each origin holds, and counts s as
+// granted. A pinned share never gives way. For another share, the origin decides:
+//
+//   - It holds less than the origin of s: the share stays, even if it is idle.
+//   - It holds as much, or is the same origin: the share gives way only if it is idle.
+//   - It holds more: the share gives way if it is idle, or if mayRevokeInUse is set.
+//
+// For example, A holds 3 connections, B holds 1, and all are in use. A further one of B displaces one of A, because 3
+// is more than 2. The next one of B is refused, because 2 is less than 3.
+//
+// Among the candidates, victim chooses the origin that holds the most, and then the share unused for longest.
+func (q *Quota) victim(s *Share, mayRevokeInUse bool) *Share {
 	held := map[netip.Prefix]int64{s.origin: s.size}
 	for other := range q.shares {
 		held[other.origin] += other.size
 	}
-	idle := time.Now().Add(-q.idleTimeout).UnixNano()
+	idleCutoff := time.Now().Add(-q.idleTimeout).UnixNano()
+
 	var victim *Share
 	for other := range q.shares {
-		used, more := other.lastUsed.Load(), cmp.Compare(held[other.origin], held[s.origin])
-		if used == pinned || more < 0 || used > idle && (more == 0 || !inUse) {
+		lastUsed := other.lastUsed.Load()
+		if lastUsed == pinned {
 			continue
 		}
-		if victim == nil || cmp.Or(cmp.Compare(held[victim.origin], held[other.origin]), cmp.Compare(used, victim.lastUsed.Load())) < 0 {
+
+		isIdle := lastUsed <= idleCutoff
+		holdsAtLeastAsMuch := held[other.origin] >= held[s.origin]
+		holdsMore := held[other.origin] > held[s.origin]
+		givesWay := (isIdle && holdsAtLeastAsMuch) || (mayRevokeInUse && holdsMore)
+		if !givesWay {
+			continue
+		}
+
+		if victim == nil {
+			victim = other
+			continue
+		}
+		isOfLargerOrigin := held[other.origin] > held[victim.origin]
+		winsTie := held[other.origin] == held[victim.origin] && lastUsed < victim.lastUsed.Load()
+		if isOfLargerOrigin || winsTie {
 			victim = other
 		}
 	}
