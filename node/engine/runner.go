@@ -81,7 +81,8 @@ func (r *runner) hasSystemClock() bool {
 	return isSystem
 }
 
-// maxAlignedInterval leaves out the longer intervals of every, which count from the start of the node.
+// maxAlignedInterval is the longest interval that runner.every aligns with the system's clock, so that several timers
+// share one wake-up. A longer interval counts from the start of the node instead.
 const maxAlignedInterval = time.Second
 
 // repeat is every for the system's clock. It saves wake-ups, and leaves no timer that would keep a closed engine in memory.

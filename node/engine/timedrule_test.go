@@ -27,7 +27,7 @@ const (
 )
 
 // unforeseen returns an equivalent rule that compares no variable with a constant. A node notices only at its ticks
-// that this rule has become true, as release 0.6.0 does with every rule.
+// that this rule has become true.
 func unforeseen(rule string) string {
 	return strings.NewReplacer("idle", "idle + duration('0s')", "pool.age", "pool.age + duration('0s')").Replace(rule)
 }
