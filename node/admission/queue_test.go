@@ -111,7 +111,7 @@ func TestVerifyMany(t *testing.T) {
 		}
 		const invalid = maxVerifyBatch + 3
 		records[invalid].Signature[0]++
-		verified, errs := f.Verifier.VerifyMany(records)
+		verified, errs := f.Verifier.Verify(records)
 		for i := range records {
 			if (errs[i] != nil) != (i == invalid) || errs[i] == nil && verified[i].Record() != records[i] {
 				t.Fatalf("record %d: %v", i, errs[i])

@@ -27,7 +27,9 @@ func serve(t *testing.T, ready monitoring.Ready) (address string) {
 	done := make(chan error, 1)
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(prometheus.NewGauge(prometheus.GaugeOpts{Name: "posnet_test"}))
-	go func() { done <- monitoring.Serve(ctx, l, ready, registry, slog.New(slog.DiscardHandler)) }()
+	probes := monitoring.Probes{Alive: func() error { return nil }, Ready: ready}
+	server := monitoring.Server{Probes: probes, Metrics: registry, Logger: slog.New(slog.DiscardHandler)}
+	go func() { done <- server.Serve(ctx, l) }()
 	t.Cleanup(func() {
 		cancel()
 		if err := <-done; err != nil {
@@ -101,7 +103,7 @@ func TestFailedLiveness(t *testing.T) {
 		t.Fatal(err)
 	}
 	probes := monitoring.Probes{Alive: func() error { return errors.New("stuck") }}
-	go monitoring.ServeProbes(t.Context(), l, probes, prometheus.NewRegistry(), slog.New(slog.DiscardHandler))
+	go monitoring.Server{Probes: probes, Metrics: prometheus.NewRegistry(), Logger: slog.New(slog.DiscardHandler)}.Serve(t.Context(), l)
 
 	status, body := get(t, "http://"+l.Addr().String()+"/healthz")
 	if status != http.StatusServiceUnavailable || body != "stuck\n" {

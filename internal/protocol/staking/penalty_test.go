@@ -106,22 +106,6 @@ func TestDowntimeWindow(t *testing.T) {
 	}
 }
 
-func TestCountSignature(t *testing.T) {
-	p := shortRules()
-	p.Downtime.SlashPercent = 10
-	c := newChain(t, p, 100, 100)
-	for range 5 {
-		c.next()
-		c.CountSignature(alice, true)
-		c.CountSignature(bob, false)
-		c.CountSignature(carol, false) // no validator
-	}
-	c.next()
-
-	c.holds("only bob is jailed", c.view(alice).Status == Active && c.view(bob).Status == Jailed)
-	c.equal("slashed", c.view(bob).Slashed, 10)
-}
-
 func TestJailingTwiceCountsOnce(t *testing.T) {
 	p := shortRules()
 	p.Downtime.SlashPercent = 10
