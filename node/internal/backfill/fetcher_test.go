@@ -31,10 +31,7 @@ func TestFetchesWhatItKeepsAndPeersHave(t *testing.T) {
 		if remaining := firstExecuted - c.want; before.Remaining != remaining || before.Active != (remaining > 0) {
 			t.Errorf("%+v: the first status is %+v", c, before)
 		}
-		if s, earliest := f.Status(); s != before || earliest != firstExecuted {
-			t.Errorf("%+v: the status changes at once to %+v, from block %d", c, s, earliest)
-		}
-		if s := f.settledStatus(); s != (message.Backfill{ExecutedFrom: firstExecuted, DrawsFrom: c.want}) {
+		if s := f.status(); s != (message.Backfill{ExecutedFrom: firstExecuted, DrawsFrom: c.want}) {
 			t.Errorf("%+v: the last status is %+v", c, s)
 		}
 		f.expectDraws(c.want)
@@ -188,7 +185,7 @@ func TestYields(t *testing.T) {
 	f := newFixture(t, archive)
 	f.isBehind = true
 	f.run()
-	if s := f.settledStatus(); f.requests > 0 || !s.Active {
+	if s := f.status(); f.requests > 0 || !s.Active {
 		t.Errorf("%d requests during block sync, and the status %+v", f.requests, s)
 	}
 
@@ -210,7 +207,7 @@ func TestStaysWithinMaxBytes(t *testing.T) {
 	f.run()
 
 	earliest := f.db.EarliestHeight()
-	if s := f.settledStatus(); earliest == 1 || earliest == firstExecuted || s.Remaining > 0 {
+	if s := f.status(); earliest == 1 || earliest == firstExecuted || s.Remaining > 0 {
 		t.Fatalf("the earliest block is %d, and the status %+v", earliest, s)
 	}
 

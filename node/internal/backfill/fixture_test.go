@@ -266,13 +266,12 @@ func (f *fixture) expectDraws(first uint64) {
 		}
 	}
 
-	if s := f.settledStatus(); s.DrawsFrom != first || f.drawsFrom != first {
+	if s := f.status(); s.DrawsFrom != first || f.drawsFrom != first {
 		f.t.Errorf("the status is %+v, and the audit begins at %d, want %d", s, f.drawsFrom, first)
 	}
 }
 
-func (f *fixture) settledStatus() message.Backfill {
-	f.now = f.now.Add(reportDelay)
+func (f *fixture) status() message.Backfill {
 	status, _ := f.Status()
 
 	return status
@@ -280,7 +279,7 @@ func (f *fixture) settledStatus() message.Backfill {
 
 func (f *fixture) expectObstacle() {
 	f.t.Helper()
-	if s := f.settledStatus(); s.Active || s.Obstacle == "" || s.Remaining != f.db.EarliestHeight()-1 {
+	if s := f.status(); s.Active || s.Obstacle == "" || s.Remaining != f.db.EarliestHeight()-1 {
 		f.t.Errorf("the status is %+v, want an obstacle", s)
 	}
 }

@@ -40,7 +40,7 @@ func TestSeedsFollowTheirBlocks(t *testing.T) {
 			f.run()
 			f.expect(1)
 			f.expectDraws(firstExecuted)
-			if s := f.settledStatus(); s.Active || s.Obstacle != "" || f.WillHave(draw) || f.invalid > 0 {
+			if s := f.status(); s.Active || s.Obstacle != "" || f.WillHave(draw) || f.invalid > 0 {
 				t.Errorf("with an older peer, the status is %+v, and %d responses are invalid", s, f.invalid)
 			}
 
@@ -58,7 +58,7 @@ func TestMissingSeedsCountAsBackfill(t *testing.T) {
 	f.run()
 
 	f.connect(otherPeer, 9)
-	s := f.settledStatus()
+	s := f.status()
 	willHave := func(height uint64) bool { return f.WillHave(pruned.Missing{Height: height, IsDraw: true}) }
 	if !s.Active || s.Remaining == 0 || !willHave(9) {
 		t.Errorf("the status is %+v", s)
@@ -71,7 +71,6 @@ func TestMissingSeedsCountAsBackfill(t *testing.T) {
 	f.run()
 	f.work(minRetryDelay)
 	f.run()
-	f.now = f.now.Add(-reportDelay) // no retry is due
 	if _, err := f.chain.Seed(9); err != nil || willHave(8) {
 		t.Errorf("the seed of the oldest block of the peer: %v", err)
 	}
