@@ -20,12 +20,12 @@ type Voting uint8
 
 // The values of Voting.
 const (
-	VotingUnknown   Voting = iota // releases up to 0.2.0 do not report it
+	VotingUnknown   Voting = iota // the peer has sent no status, or one without a voting tag
 	VotingSuspended               // the node may have lost blocks and votes
 	VotingAllowed
 )
 
-// votingTags are sent in place of Status.Hash, which no release reads. Older ones reject a longer status.
+// votingTags are sent in place of Status.Hash, which no node reads. A status has a fixed length: peers reject a longer one.
 var votingTags = [...]types.Hash{
 	VotingSuspended: types.SumHash([]byte("posnet/status/suspended/v1")),
 	VotingAllowed:   types.SumHash([]byte("posnet/status/voting/v1")),

@@ -28,7 +28,7 @@ func TestFirstEmptyBlockWaitsForTheFounders(t *testing.T) {
 		"they are starting":     {func(n *parttest.Node) { n.Wait(founderTimeout - time.Second) }, false},
 		"they do not vote yet":  {reportAll(peers.VotingSuspended), false},
 		"they vote":             {reportAll(peers.VotingAllowed), true},
-		"older releases":        {reportAll(peers.VotingUnknown), true},
+		"they do not report it": {reportAll(peers.VotingUnknown), true},
 		"they never appear":     {func(n *parttest.Node) { n.Wait(founderTimeout) }, true},
 		"a client waits":        {func(n *parttest.Node) { n.AddToPool(n.Forged.Transfer("anna", "ben", 1)) }, true},
 		"the chain has a block": {func(n *parttest.Node) { n.Commit() }, true},

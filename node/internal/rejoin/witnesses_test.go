@@ -24,9 +24,7 @@ func TestWitness(t *testing.T) {
 		"wiped, with a replayed vote": {reports: []peers.Status{wiped(head)}, hasSigned: true},
 		"restored":                    {reports: []peers.Status{wiped(0), voting(head)}, want: true},
 		"restored further ahead":      {reports: []peers.Status{wiped(0), voting(head + 1)}},
-		"older release":               {reports: []peers.Status{{Height: head}}, want: true},
-		"older release, wiped":        {reports: []peers.Status{{}, {Height: head}}},
-		"older release, restored":     {reports: []peers.Status{{}, {Height: head}}, hasSigned: true, want: true},
+		"no report of voting":         {reports: []peers.Status{{Height: head}}, hasSigned: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			parttest.Run(t, func(t *testing.T, n *parttest.Node) {
@@ -51,9 +49,9 @@ func TestWitness(t *testing.T) {
 	}
 }
 
-// The validators of the genesis have lost their disks, and those of an older release begin a second chain. The node
-// that has joined since then is silent, or has reported the real chain.
-func TestOlderReleaseWithoutBlocks(t *testing.T) {
+// The validators of the genesis have lost their disks, and begin a second chain without reporting whether they vote. The
+// node that has joined since then is silent, or has reported the real chain.
+func TestSignersOfASecondChainAreNoWitnesses(t *testing.T) {
 	for _, hasReported := range []bool{true, false} {
 		parttest.Run(t, func(t *testing.T, n *parttest.Node) {
 			r := New(Config{Self: n.Self, Peers: n.Peers})

@@ -23,7 +23,7 @@ func startWiped(n *parttest.Node, askForBlock func(uint64)) *Guard {
 	n.Commit()
 	for _, name := range []string{"bob", "carol", "dave"} {
 		n.Peers.Connect(parttest.Key(name))
-		n.Peers.Report(parttest.Key(name), &peers.Status{Height: 1})
+		n.Peers.Report(parttest.Key(name), &peers.Status{Height: 1, Voting: peers.VotingAllowed})
 	}
 
 	return startGuard(n, askForBlock)
