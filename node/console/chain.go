@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"time"
 
+	"github.com/posnet/posnet/internal/basics/pause"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -32,7 +33,7 @@ func (s *Server) watchChain(ctx context.Context, head uint64) {
 		b, _, err := s.backend.Block(ctx, next)
 		if err != nil {
 			s.options.Logger.Error("the console cannot read a block", "height", next, "error", err)
-			sleep(ctx, time.Second)
+			pause.For(ctx, time.Second)
 			continue
 		}
 		s.addBlock(b, next > head)

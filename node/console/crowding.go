@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"time"
 
+	"github.com/posnet/posnet/internal/basics/pause"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -42,9 +43,9 @@ func (g *Guests) LogCrowding(ctx context.Context, logger *slog.Logger) {
 		case held*crowdingDivisor >= hosted && g.isDrawFull(ctx):
 			logger.Warn("one address holds several places in the full draw: restart this validator to remove its guests",
 				"address", describeOrigin(origin), "guests", held, "maxGuests", g.Params().MaxGuests)
-			sleep(ctx, crowdingWarningInterval)
+			pause.For(ctx, crowdingWarningInterval)
 		default:
-			sleep(ctx, crowdingCheckInterval)
+			pause.For(ctx, crowdingCheckInterval)
 		}
 	}
 }

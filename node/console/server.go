@@ -14,6 +14,7 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
+	"github.com/posnet/posnet/internal/basics/pause"
 	"github.com/posnet/posnet/internal/basics/serverlog"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/quota"
@@ -73,17 +74,10 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 		default: // possibly temporary, such as too many open files
 			room.Release(1)
 			s.options.Logger.Warn("cannot accept console connection", "error", err)
-			sleep(ctx, time.Second)
+			pause.For(ctx, time.Second)
 		}
 	}
 	return nil
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
 }
 
 func (s *Server) serve(ctx context.Context, conn net.Conn) {

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/gorilla/websocket"
+
+	"github.com/posnet/posnet/internal/basics/pause"
 )
 
 const endpointPath = "/p2p"
@@ -29,14 +31,14 @@ func (b *backoff) next() time.Duration {
 // maintainLink dials a configured peer whenever the link is down, until ctx ends.
 func (m *Mesh) maintainLink(ctx context.Context, p Peer, kind LinkKind) {
 	var pace backoff
-	var pause time.Duration
-	for sleep(ctx, pause) {
+	var delay time.Duration
+	for pause.For(ctx, delay) {
 		l := m.activeLink(p.Key, kind)
 		if l == nil {
 			var err error
 			if l, err = m.dial(ctx, p, kind); err != nil {
 				m.logDialError(ctx, p, kind, err)
-				pause = pace.next()
+				delay = pace.next()
 				continue
 			}
 		}
@@ -46,7 +48,7 @@ func (m *Mesh) maintainLink(ctx context.Context, p Peer, kind LinkKind) {
 		case <-ctx.Done():
 			return
 		}
-		pause = m.redialDelay(l, &pace)
+		delay = m.redialDelay(l, &pace)
 	}
 }
 
@@ -60,18 +62,6 @@ func (m *Mesh) redialDelay(l *link, pace *backoff) time.Duration {
 		}
 	}
 	return pace.next()
-}
-
-// sleep reports false if ctx ended.
-func sleep(ctx context.Context, pause time.Duration) bool {
-	timer := time.NewTimer(pause)
-	defer timer.Stop()
-	select {
-	case <-timer.C:
-		return ctx.Err() == nil
-	case <-ctx.Done():
-		return false
-	}
 }
 
 // dial makes one attempt. The returned link is registered and running.
