@@ -70,7 +70,7 @@ func TestSnapshotSize(t *testing.T) {
 // A program refuses a genesis with newer rules, even if it does not know all fields.
 func TestProtocolVersion(t *testing.T) {
 	g := example(t)
-	g.ProtocolVersion = ProtocolVersion
+	g.ProtocolVersion = basicVersion
 	text := string(g.Encode())
 	if _, err := Parse([]byte(text)); err != nil {
 		t.Fatal(err)

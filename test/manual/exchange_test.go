@@ -48,7 +48,7 @@ func TestExchanges(t *testing.T) {
 func startNetwork(t *testing.T) string {
 	keys := config.Keys{Sign: types.GenerateKey(), VRF: types.GenerateKey()}
 	g := &genesis.Genesis{
-		ProtocolVersion: genesis.ProtocolVersion,
+		ProtocolVersion: 1,
 
 		Name: "quickstart", Time: types.TimeOf(time.Now()).RoundUp(), Authority: types.GenerateKey().Public(),
 		Params:     genesis.Params{BlockReward: 1, Faucet: true, FaucetMax: 1_000_000, MaxUnsignedPerSecond: 100},
