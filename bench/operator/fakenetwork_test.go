@@ -134,6 +134,8 @@ func (b *backend) Fairness(context.Context) (message.Fairness, error) {
 
 func (b *backend) Evidence(context.Context, int) ([]message.Evidence, error) { return nil, nil }
 
+func (b *backend) ProposalEvidence(int) []message.ProposalEvidence { return nil }
+
 func (b *backend) Balance(_ context.Context, account types.Account) (message.Balance, error) {
 	return message.Balance{Account: account}, nil
 }

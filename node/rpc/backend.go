@@ -78,13 +78,27 @@ type Backend interface {
 	Fairness(ctx context.Context) (message.Fairness, error)
 	// Evidence returns evidence of equivocation, the newest first, at most limit.
 	Evidence(ctx context.Context, limit int) ([]message.Evidence, error)
+	// ProposalEvidence returns pairs of conflicting proposals, the newest first, at most limit.
+	ProposalEvidence(limit int) []message.ProposalEvidence
+	// Rounds returns what the node saw of a height from 1 to Head+1; 0 means Head+1.
+	Rounds(height uint64) message.Rounds
 	// WriteState writes the newest state with its proof, in the format of package stateproof. It
 	// reads the whole state from disk.
 	WriteState(w io.Writer) error
-}
 
-// proposalEvidenceBackend is an optional extension of Backend.
-type proposalEvidenceBackend interface {
-	// ProposalEvidence returns pairs of conflicting proposals, the newest first, at most limit.
-	ProposalEvidence(limit int) []message.ProposalEvidence
+	// Staking returns all validators with their pools.
+	Staking(ctx context.Context) (message.Staking, error)
+	// Delegations returns the tokens that an account has with validators.
+	Delegations(ctx context.Context, account types.Account) (message.Delegations, error)
+	// StakeSample returns the stakes of a height from FirstStakeHeight to Head+1, even if its block is pruned.
+	StakeSample(height uint64) (message.StakeSample, error)
+	// FirstStakeHeight returns the oldest height whose stakes are known.
+	FirstStakeHeight() uint64
+	// Events returns a page of the events up to Head. It fails if the query names a height whose events are missing.
+	Events(ctx context.Context, q message.EventQuery) (message.EventPage, error)
+
+	// WillHave reports whether the node is fetching a block or its draw, or has just got it.
+	WillHave(height uint64, isDraw bool) bool
+	// Mine follows an order that the FaultInjector has accepted, and returns when it is in effect.
+	Mine(ctx context.Context, order message.Mining) error
 }

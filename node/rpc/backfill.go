@@ -8,25 +8,14 @@ import (
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
-// backfillBackend is an optional extension of Backend.
-type backfillBackend interface {
-	// WillHave reports whether the node is fetching a block or its draw, or has just got it.
-	WillHave(height uint64, isDraw bool) bool
-}
-
-func (s *Server) willHave(m pruned.Missing) bool {
-	backend, canBackfill := s.backend.(backfillBackend)
-	return canBackfill && backend.WillHave(m.Height, m.IsDraw)
-}
-
 // explainBackfill asks a client to try again if its request has failed for something that backfill brings. The status is
-// 429, because the retrying clients of all releases keep their connection for that. They close it after a 503.
+// 429, because the retrying clients keep their connection for that. They close it after a 503.
 //
 // A search by id or hash keeps its 404: the node cannot know whether an older block has the match. Clients also rely on
 // that status to send a record again.
 func (s *Server) explainBackfill(err error) error {
 	missing, isMissing := pruned.Find(err)
-	if !isMissing || !s.willHave(missing) {
+	if !isMissing || !s.backend.WillHave(missing.Height, missing.IsDraw) {
 		return err
 	}
 	if errdefs.KindOf(err) == errdefs.NotFound {
@@ -44,7 +33,7 @@ func (s *Server) explainBackfill(err error) error {
 // withBackfill marks an index as building if backfill will extend it.
 func (s *Server) withBackfill(index message.IndexStatus) message.IndexStatus {
 	if !index.Building && index.From > 1 {
-		index.Building = s.willHave(pruned.Missing{Height: index.From - 1})
+		index.Building = s.backend.WillHave(index.From-1, false)
 	}
 
 	return index

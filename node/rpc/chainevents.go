@@ -8,21 +8,6 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// eventsBackend is an optional extension of Backend.
-type eventsBackend interface {
-	// Events returns a page of the events up to Head. It fails if the query names a height whose events are missing.
-	Events(ctx context.Context, q message.EventQuery) (message.EventPage, error)
-}
-
-func (s *Server) events(ctx context.Context, q message.EventQuery) (message.EventPage, error) {
-	backend, ok := s.backend.(eventsBackend)
-	if !ok {
-		return message.EventPage{}, message.Errorf(message.StatusForbidden, "This node has no events")
-	}
-
-	return backend.Events(ctx, q)
-}
-
 func runEvents(q *query) (any, error) {
 	query := message.EventQuery{EventFilter: q.eventFilter(), Newest: q.boolean("newest", false)}
 	from := q.integer("from")
@@ -42,7 +27,7 @@ func runEvents(q *query) (any, error) {
 		return nil, err
 	}
 
-	return q.server.events(q.ctx, query)
+	return q.server.backend.Events(q.ctx, query)
 }
 
 // eventFilter reads the arguments account, validator and kinds.
@@ -85,7 +70,7 @@ func (e *eventStream) next(ctx context.Context, server *Server, height uint64) (
 	query := message.EventQuery{EventFilter: e.filter, From: height, To: height, Limit: message.MaxEvents}
 	query.Cursor = e.cursor
 
-	page, err := server.events(ctx, query)
+	page, err := server.backend.Events(ctx, query)
 	if err != nil {
 		return nil, err
 	}
@@ -103,7 +88,7 @@ func (e *eventStream) next(ctx context.Context, server *Server, height uint64) (
 // skipQuietBlocks looks ahead, so that a subscriber that catches up does not cost a query for each block.
 func (e *eventStream) skipQuietBlocks(ctx context.Context, server *Server, from uint64) error {
 	query := message.EventQuery{EventFilter: e.filter, From: from, To: from + maxSilentBlocks, Limit: 1}
-	page, err := server.events(ctx, query)
+	page, err := server.backend.Events(ctx, query)
 
 	switch {
 	case err != nil:

@@ -294,6 +294,35 @@ func (f *fakeBackend) Evidence(context.Context, int) ([]message.Evidence, error)
 	return []message.Evidence{}, nil
 }
 
+func (f *fakeBackend) ProposalEvidence(int) []message.ProposalEvidence { return nil }
+
+func (f *fakeBackend) WillHave(uint64, bool) bool { return false }
+
+func (f *fakeBackend) Mine(context.Context, message.Mining) error { return nil }
+
+func (f *fakeBackend) Rounds(height uint64) message.Rounds { return message.Rounds{Height: height} }
+
+// errNeedsChain is the response to the operations that the tests send to a real node: see serveChain.
+var errNeedsChain = errdefs.PermissionDenied.Errorf("the fake backend has no staking and no events")
+
+func (f *fakeBackend) Staking(context.Context) (message.Staking, error) {
+	return message.Staking{}, errNeedsChain
+}
+
+func (f *fakeBackend) Delegations(context.Context, types.Account) (message.Delegations, error) {
+	return message.Delegations{}, errNeedsChain
+}
+
+func (f *fakeBackend) StakeSample(uint64) (message.StakeSample, error) {
+	return message.StakeSample{}, errNeedsChain
+}
+
+func (f *fakeBackend) FirstStakeHeight() uint64 { return 1 }
+
+func (f *fakeBackend) Events(context.Context, message.EventQuery) (message.EventPage, error) {
+	return message.EventPage{}, errNeedsChain
+}
+
 var _ rpc.Backend = (*fakeBackend)(nil)
 
 func (f *fakeBackend) WriteState(w io.Writer) error {

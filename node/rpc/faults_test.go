@@ -1,7 +1,6 @@
 package rpc_test
 
 import (
-	"context"
 	"fmt"
 	"os"
 	"strings"
@@ -40,8 +39,6 @@ func (f *fakeFaults) Apply(o *message.FaultOrder) (message.FaultStatus, error) {
 func (f *fakeFaults) Status() *message.FaultStatus { return f.current }
 
 func (f *fakeFaults) AcceptMining(*message.MiningOrder, uint64) error { return nil }
-
-func (b *fakeBackend) Mine(context.Context, message.Mining) error { return nil }
 
 // TestFaultOrderInGoldenFile checks that the golden file has the orders that the Go client sends.
 func TestFaultOrderInGoldenFile(t *testing.T) {

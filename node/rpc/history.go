@@ -17,6 +17,9 @@ type Index interface {
 	History(account types.Account, cursor string, limit int) (message.History, error)
 	BlockHeight(hash types.Hash) (uint64, error)
 	NonEmptyBlocks(height uint64, limit int) ([]uint64, error)
+	// AccountBlocks returns the heights in a range whose blocks have records of an account, and the last height that
+	// it has searched. That is below from if the index does not have that block.
+	AccountBlocks(account types.Account, from, to uint64) (heights []uint64, last uint64, err error)
 }
 
 // currentIndex returns the index once it has the newest block, so that a client finds every record that it has

@@ -1,27 +1,15 @@
 package rpc
 
 import (
-	"context"
 	"time"
 
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
-// miningVerifier is the optional part of a FaultInjector that checks orders to mine, because it issues the challenges.
-type miningVerifier interface {
-	AcceptMining(o *message.MiningOrder, head uint64) error
-}
-
-// miningBackend is the optional part of a Backend that follows verified orders to mine.
-type miningBackend interface {
-	Mine(context.Context, message.Mining) error
-}
-
 func runMine(q *query) (any, error) {
-	verifier, canVerify := q.server.options.Faults.(miningVerifier)
-	backend, canMine := q.server.backend.(miningBackend)
-	if !canVerify || !canMine {
+	faults := q.server.options.Faults
+	if faults == nil {
 		return nil, errNoFaults
 	}
 
@@ -35,8 +23,8 @@ func runMine(q *query) (any, error) {
 	}
 
 	head := q.server.backend.Head()
-	if err := verifier.AcceptMining(o, head); err != nil {
+	if err := faults.AcceptMining(o, head); err != nil {
 		return nil, err
 	}
-	return message.MiningStatus{Head: head}, backend.Mine(q.ctx, o.Mining)
+	return message.MiningStatus{Head: head}, q.server.backend.Mine(q.ctx, o.Mining)
 }

@@ -186,13 +186,9 @@ func runFairness(q *query) (any, error) { return q.server.backend.Fairness(q.ctx
 
 func runEvidence(q *query) (any, error) {
 	evidence, err := q.server.backend.Evidence(q.ctx, message.MaxEvidence)
-	list := message.EvidenceList{Evidence: evidence}
+	proposals := q.server.backend.ProposalEvidence(message.MaxEvidence)
 
-	if backend, ok := q.server.backend.(proposalEvidenceBackend); ok {
-		list.Proposals = backend.ProposalEvidence(message.MaxEvidence)
-	}
-
-	return list, err
+	return message.EvidenceList{Evidence: evidence, Proposals: proposals}, err
 }
 
 func runValidatorSetChanges(q *query) (any, error) {
@@ -231,6 +227,8 @@ type FaultInjector interface {
 	Challenge() message.Challenge
 	// Apply verifies an order and replaces the current faults.
 	Apply(*message.FaultOrder) (message.FaultStatus, error)
+	// AcceptMining verifies an order to mine, which uses the same challenges. head is the height of the newest block.
+	AcceptMining(o *message.MiningOrder, head uint64) error
 	// Status returns the current faults; nil: there are none.
 	Status() *message.FaultStatus
 }

@@ -44,7 +44,7 @@ func (q *query) advisedHeight() (uint64, error) {
 	}
 
 	first := status.FirstExecutedHeight()
-	if page, err := q.server.events(q.ctx, message.EventQuery{Limit: 1}); err == nil {
+	if page, err := q.server.backend.Events(q.ctx, message.EventQuery{Limit: 1}); err == nil {
 		first = max(first, page.Index.From)
 	}
 

@@ -1,39 +1,12 @@
 package rpc
 
 import (
-	"context"
-
 	"github.com/posnet/posnet/node/internal/pruned"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
-// stakingBackend is an optional extension of Backend.
-type stakingBackend interface {
-	// Staking returns all validators with their pools.
-	Staking(ctx context.Context) (message.Staking, error)
-	// Delegations returns the tokens that an account has with validators.
-	Delegations(ctx context.Context, account types.Account) (message.Delegations, error)
-}
-
-// stakesBackend is an optional extension of Backend.
-type stakesBackend interface {
-	// StakeSample returns the stakes of a height from FirstStakeHeight to Head+1, even if its block is pruned.
-	StakeSample(height uint64) (message.StakeSample, error)
-	// FirstStakeHeight returns the oldest height whose stakes are known.
-	FirstStakeHeight() uint64
-}
-
-var errNoStaking = message.Errorf(message.StatusForbidden, "This node does not support staking")
-
-func runStaking(q *query) (any, error) {
-	backend, ok := q.server.backend.(stakingBackend)
-	if !ok {
-		return nil, errNoStaking
-	}
-
-	return backend.Staking(q.ctx)
-}
+func runStaking(q *query) (any, error) { return q.server.backend.Staking(q.ctx) }
 
 func runDelegations(q *query) (any, error) {
 	account := q.account("account")
@@ -41,12 +14,7 @@ func runDelegations(q *query) (any, error) {
 		return nil, q.err
 	}
 
-	backend, ok := q.server.backend.(stakingBackend)
-	if !ok {
-		return nil, errNoStaking
-	}
-
-	return backend.Delegations(q.ctx, account)
+	return q.server.backend.Delegations(q.ctx, account)
 }
 
 func runStakes(q *query) (any, error) {
@@ -57,12 +25,8 @@ func runStakes(q *query) (any, error) {
 		return nil, err
 	}
 
-	backend, ok := q.server.backend.(stakesBackend)
-	if !ok {
-		return nil, errNoStaking
-	}
-
-	to = min(to, int64(q.server.backend.Head())+1)
+	backend := q.server.backend
+	to = min(to, int64(backend.Head())+1)
 	if from > to {
 		return nil, message.Errorf(message.StatusNotFound, "Height %d is not known yet: the current height is %d", from, to)
 	}

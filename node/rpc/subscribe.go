@@ -54,7 +54,7 @@ func runSubscribe(q *query) (any, error) {
 	// The events are first: backfill does not bring them, so the client must not wait for their blocks.
 	var index *message.IndexStatus
 	if slices.Contains(s.topics, message.TopicEvents) {
-		first, err := q.server.events(q.ctx, message.EventQuery{From: s.from, Limit: 1})
+		first, err := q.server.backend.Events(q.ctx, message.EventQuery{From: s.from, Limit: 1})
 		if err != nil {
 			return nil, err
 		}
