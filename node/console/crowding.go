@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/basics/pause"
-	"github.com/posnet/posnet/node/rpc/message"
 )
 
 const (
@@ -19,11 +18,6 @@ const (
 	// class of 100 lacks places.
 	crowdingDivisor = 4
 )
-
-// validatorLister is a Backend that knows the guests of all nodes.
-type validatorLister interface {
-	Validators(ctx context.Context, height uint64) (message.Validators, error)
-}
 
 // LogCrowding names an address that holds many places while the draw is full. It returns when ctx ends.
 //
@@ -60,11 +54,7 @@ func (g *Guests) signalArrival() {
 
 // isDrawFull reports false if the backend cannot count the guests.
 func (g *Guests) isDrawFull(ctx context.Context) bool {
-	lister, ok := g.backend.(validatorLister)
-	if !ok {
-		return false
-	}
-	list, err := lister.Validators(ctx, 0)
+	list, err := g.backend.Validators(ctx, 0)
 	if err != nil {
 		return false
 	}

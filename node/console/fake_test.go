@@ -8,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -57,6 +58,12 @@ func (f *fakeBackend) Leave(session types.PublicKey) {
 }
 
 // allEntries returns the entries so far.
+func (f *fakeBackend) RepeatReading(types.PublicKey) {}
+
+func (f *fakeBackend) Validators(context.Context, uint64) (message.Validators, error) {
+	return message.Validators{Validators: []message.Validator{{Guests: len(f.allEntries())}}}, nil
+}
+
 func (f *fakeBackend) allEntries() []entry {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -10,7 +10,6 @@ import (
 
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/node/types"
 )
 
 const (
@@ -23,11 +22,6 @@ const (
 )
 
 var errLeaseEnded = errdefs.NotFound.Errorf("the lease has ended, or is of another node: join without a token")
-
-// readingRepeater is a Backend that supports leases.
-type readingRepeater interface {
-	RepeatReading(session types.PublicKey)
-}
 
 // lease is a guest that does not depend on a connection.
 type lease struct {
@@ -48,10 +42,6 @@ type leaseTable struct {
 // Lease adds a guest that stays in the draw until Release, or for five minutes after the last Renew. The node
 // repeats its reading after each win. If the client did that, slow connections would win less than their share.
 func (g *Guests) Lease(ctx context.Context, address string, balance, bpm uint64) (message.Guest, error) {
-	repeater, ok := g.backend.(readingRepeater)
-	if !ok {
-		return message.Guest{}, errdefs.Unavailable.Errorf("this node does not support leases")
-	}
 	if err := g.leases.limiter.Wait(ctx); err != nil {
 		return message.Guest{}, err
 	}
@@ -75,7 +65,7 @@ func (g *Guests) Lease(ctx context.Context, address string, balance, bpm uint64)
 		return message.Guest{}, err
 	}
 
-	repeater.RepeatReading(l.state.Session)
+	g.backend.RepeatReading(l.state.Session)
 
 	return l.state, nil
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/posnet/posnet/internal/basics/serverlog"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/quota"
+	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -118,6 +119,10 @@ type Backend interface {
 	// and deletes the key. The backend retries failures. Leave is idempotent and may be called for
 	// a session that never entered.
 	Leave(session types.PublicKey)
+	// RepeatReading makes the backend enter a guest's reading again after each of its wins.
+	RepeatReading(session types.PublicKey)
+	// Validators returns the validators of a height, each with the number of its guests; 0 means Head+1.
+	Validators(ctx context.Context, height uint64) (message.Validators, error)
 
 	Chain
 }
