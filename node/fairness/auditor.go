@@ -19,10 +19,6 @@ type History interface {
 	EarliestHeight() uint64
 	BlockMeta(height uint64) (blockmeta.BlockMeta, error)
 	Participants(hash types.Hash) ([]lottery.Participant, error)
-}
-
-// backfilledHistory is an optional extension of History.
-type backfilledHistory interface {
 	// BackfilledDraw returns the draw of a height for which BlockMeta fails.
 	BackfilledDraw(height uint64) (blockmeta.BlockMeta, []lottery.Participant, error)
 }
@@ -100,8 +96,8 @@ func (a *Auditor) add(height uint64) error {
 
 func (a *Auditor) readDraw(height uint64) (blockmeta.BlockMeta, []lottery.Participant, error) {
 	meta, err := a.history.BlockMeta(height)
-	if backfilled, hasDraws := a.history.(backfilledHistory); hasDraws && errdefs.KindOf(err) == errdefs.Pruned {
-		return backfilled.BackfilledDraw(height)
+	if errdefs.KindOf(err) == errdefs.Pruned {
+		return a.history.BackfilledDraw(height)
 	}
 	if err != nil {
 		return meta, nil, err

@@ -52,10 +52,6 @@ type History interface {
 	Block(height uint64) (*types.Block, *types.Certificate, error)
 	ValidatorSetChanges(from uint64, limit int) ([]blockmeta.ValidatorSetChange, error)
 	StateSnapshot() (store.StateSnapshot, error)
-}
-
-// seedHistory is an optional extension of History.
-type seedHistory interface {
 	// Seeds returns the seeds from a height down, at most limit.
 	Seeds(newest uint64, limit int) ([]lottery.Seed, error)
 }
@@ -286,12 +282,11 @@ func (s *Server) setChanges(from, to uint64) ([]byte, error) {
 }
 
 func (s *Server) seeds(oldest, newest uint64) ([]byte, error) {
-	history, hasSeeds := s.History.(seedHistory)
-	if !hasSeeds || oldest > newest {
+	if oldest > newest {
 		return nil, nil
 	}
 
-	seeds, err := history.Seeds(newest, int(min(newest-oldest, piecewire.MaxSeeds-1))+1)
+	seeds, err := s.History.Seeds(newest, int(min(newest-oldest, piecewire.MaxSeeds-1))+1)
 	if len(seeds) == 0 {
 		return nil, err
 	}
