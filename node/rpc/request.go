@@ -39,8 +39,6 @@ const example = `send one object such as {"op": "pool"}`
 // parseRequest parses a request, except for the records of a merge. If it fails, the request contains
 // what the response and the metrics need.
 func parseRequest(frame []byte) (request, error) {
-	size := len(frame)
-	frame = printable.ToUTF8(frame) // Windows saves files with a byte order mark, or as UTF-16
 	op, args, id, err := splitRequest(frame)
 	if errors.Is(err, jsonscan.ErrSyntax) {
 		err = jsonSyntaxError(frame, example)
@@ -54,21 +52,21 @@ func parseRequest(frame []byte) (request, error) {
 			"There is no operation %s: it must be one of %s", quote(string(op)), operationNames)
 		return r, unknown.WithReason(message.ReasonUnknownOperation)
 	}
-	return r.withArguments(args, size)
+	return r.withArguments(args)
 }
 
-// withArguments returns the request with its parsed arguments. size is that of the frame as it arrived.
-func (r request) withArguments(args []byte, size int) (request, error) {
+// withArguments returns the request with its parsed arguments.
+func (r request) withArguments(args []byte) (request, error) {
 	var err error
 	r.args, err = readArguments(r.operation, args)
 	switch {
 	case errors.Is(err, jsonscan.ErrSyntax):
 		err = jsonSyntaxError(r.frame, r.example)
-	case err == nil && size > maxSmallFrameBytes && r.operation.Name != message.OpMerge:
+	case err == nil && len(r.frame) > maxSmallFrameBytes && r.operation.Name != message.OpMerge:
 		// A query can take seconds: it must not use the memory of large merges meanwhile.
 		err = message.Errorf(message.StatusRequestEntityTooLarge,
 			"The frame has %d bytes: at most %d are allowed for %q, only merges may be larger",
-			size, maxSmallFrameBytes, r.operation.Name)
+			len(r.frame), maxSmallFrameBytes, r.operation.Name)
 	}
 	return r, err
 }

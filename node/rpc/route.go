@@ -5,8 +5,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"unicode/utf8"
-
-	"github.com/posnet/posnet/internal/basics/printable"
 )
 
 // routeExample replaces example in the errors of POST /OP.
@@ -14,7 +12,7 @@ const routeExample = `send the arguments as one object, such as {"limit": 10}`
 
 // parseRoute parses the body of POST /OP, which has only the arguments. An empty body has none.
 func parseRoute(o *operation, body []byte) (request, error) {
-	r := request{operation: o, frame: printable.ToUTF8(body), example: routeExample}
+	r := request{operation: o, frame: body, example: routeExample}
 
 	args := bytes.Trim(r.frame, " \t\r\n")
 	switch {
@@ -26,5 +24,5 @@ func parseRoute(o *operation, body []byte) (request, error) {
 		return r, badRequest("The body holds %s: %s", cmp.Or(jsonKinds[args[0]], "a number"), routeExample)
 	}
 
-	return r.withArguments(args, len(body))
+	return r.withArguments(args)
 }
