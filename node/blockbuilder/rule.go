@@ -14,7 +14,7 @@ import (
 )
 
 // manual is the rule of a chain that grows only when it is mined. It evaluates like false, but also holds back the
-// blocks that staking and new validators wait for. A node of an earlier release rejects it, instead of ignoring it.
+// blocks that staking and new validators wait for.
 const manual = "manual"
 
 // IsManual reports whether a text is the rule manual.

@@ -104,7 +104,7 @@ type Config struct {
 	AllowedHosts []string `json:"allowedHosts,omitempty"`
 	LogLevel     string   `json:"logLevel,omitempty"` // debug, info (default), warn or error
 	// Pprof serves profiles of the process at /debug/pprof/ on Listen.Metrics, which it requires. It is omitted
-	// when false, because older programs reject the field.
+	// when false: a pod restarts if the bytes of its config change, and a pinned image may not know the field.
 	Pprof bool `json:"pprof,omitempty"`
 	// GuestsClosed rejects guests although the genesis allows them. It is omitted when false, like Pprof.
 	GuestsClosed bool `json:"guestsClosed,omitempty"`

@@ -27,7 +27,7 @@ const (
 	KindSnapshotResponse                 // the response
 	KindNodeInfo                         // the sender's version and connections, for monitoring
 
-	// Only networks with staking use the following kinds. Older nodes close the link for them.
+	// Only networks with staking use the following kinds.
 
 	KindSystemRecords // the system records of the proposal that follows
 	KindEvidence      // evidence records that no block contains yet

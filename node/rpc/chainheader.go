@@ -11,8 +11,7 @@ import (
 
 // chainHeader names the chain for which a POST request is meant, as NETWORKID:REVERTS.
 //
-// A websocket ends with its chain. An HTTP request can be made before a reset or revert, and arrive after it. This is
-// a header because nodes of earlier releases ignore it, whereas they would reject an unknown argument.
+// A websocket ends with its chain. An HTTP request can be made before a reset or revert, and arrive after it.
 const chainHeader = "Posnet-Chain"
 
 // checkChain rejects a request whose chainHeader names another network, or a history that was reverted.

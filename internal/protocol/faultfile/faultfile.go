@@ -47,7 +47,7 @@ type Fault struct {
 	Stop []string `json:"stop,omitempty"` // the driver stops these nodes; their peers only report that
 }
 
-// hasRule is false for a stop that release 0.3.0 has written, which has only its notice.
+// hasRule is false for a fault that has only its notice, such as a stop in a file that release 0.3.0 has stored.
 func (f Fault) hasRule() bool {
 	links := len(f.Disconnect) + len(f.Cut) + len(f.Delay)
 	misbehaving := len(f.Equivocate) + len(f.Withhold) + len(f.Censor) + len(f.Forge)

@@ -7,8 +7,8 @@ import (
 	"github.com/posnet/posnet/node/types/jsonfile"
 )
 
-// LastName is that of the file that describes the newest revert. It is a second file, because release 0.5.0 rejects
-// further fields in the first.
+// LastName is that of the file that describes the newest revert. It is a second file, because nodes reject further
+// fields in the first.
 const LastName = "last-revert.json"
 
 // Last is the JSON of the file LastName.

@@ -1,7 +1,7 @@
 // Package revertfile is the file that counts how often a network went back to a checkpoint. The network keeps its id, so
 // clients need this number to tell its histories apart.
 //
-// It is next to the genesis, and no field of the configuration, because nodes of earlier releases reject unknown fields.
+// The file is next to the genesis.
 package revertfile
 
 import (

@@ -16,5 +16,5 @@
 // # What stays unknown
 //
 // Events, and the guests in a draw, follow from the state. The node stores neither for a backfilled block, and reports
-// them as missing. So it does with a draw for which no peer sends the seed. Releases before 0.7.0 send none.
+// them as missing. So it does with a draw for which no peer sends the seed.
 package backfill

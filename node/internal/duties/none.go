@@ -36,8 +36,8 @@ func (n none) NeedsBlock() bool {
 
 func (n none) HasValidatorRecords() bool { return n.Pool.HasValidatorRecords() && n.canPropose() }
 
-// canPropose is required for each reason to build. Proposers of earlier releases would pass on the candidate of any other
-// validator, and the rounds of that height would never end.
+// canPropose is required for each reason to build. A validator outside the draw gets no turn, so it could start
+// a height whose block it can never propose.
 func (n none) canPropose() bool { return n.Chain.State().IsDrawn(n.Self) }
 
 // IsBlockDue gives a stake record its block even under the rule manual, as a network with staking does.

@@ -14,7 +14,7 @@ const (
 	KindOffer      uint8 = iota + 1 // the newest snapshot
 	KindSetChanges                  // changes of the validators from height Height to height Index
 	KindChunk                       // chunk Index of the snapshot of height Height
-	KindSeeds                       // the seeds from height Index down to height Height; since release 0.7.0
+	KindSeeds                       // the seeds from height Index down to height Height
 )
 
 // Piece identifies what a node requests. A request is a piece, a response is a piece and

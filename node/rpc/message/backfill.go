@@ -11,7 +11,7 @@ type Backfill struct {
 	Obstacle string `json:"obstacle,omitempty"`
 	// ExecutedFrom is the height of the oldest block that is not backfilled. Older ones lack their events.
 	ExecutedFrom uint64 `json:"executedFrom"`
-	// DrawsFrom is the height of the oldest block that has its draw. Release 0.6.0 omits it, and has draws from ExecutedFrom on.
+	// DrawsFrom is the height of the oldest block that has its draw.
 	DrawsFrom uint64 `json:"drawsFrom,omitempty"`
 }
 

@@ -120,6 +120,6 @@ type BlockEvents struct {
 	Height uint64       `json:"height"`
 	Events []ChainEvent `json:"events"`         // of this block, in order; empty if none matches
 	More   bool         `json:"more,omitempty"` // the next frame continues this block
-	// Hash is that of the block. Nodes up to release 0.6.0 omit it.
+	// Hash is that of the block.
 	Hash types.Hash `json:"hash,omitzero"`
 }

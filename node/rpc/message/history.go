@@ -35,6 +35,6 @@ type History struct {
 type BlockRecords struct {
 	Height  uint64            `json:"height"`
 	Records []CommittedRecord `json:"records"` // of this block, in order; empty if none matches
-	// Hash is that of the block. Nodes up to release 0.6.0 omit it.
+	// Hash is that of the block.
 	Hash types.Hash `json:"hash,omitzero"`
 }

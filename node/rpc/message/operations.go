@@ -127,8 +127,7 @@ const (
 type Error struct {
 	Status  int
 	Message string
-	// Reason is for programs to decide on. Older nodes send none: package client then infers NonceConflict,
-	// TimeOutOfRange and UnknownOperation, and leaves the others empty.
+	// Reason is for programs to decide on.
 	Reason ErrorReason
 }
 

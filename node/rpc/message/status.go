@@ -64,12 +64,12 @@ type Status struct {
 	PoolOldest Timestamp `json:"poolOldest,omitzero"` // arrival of the oldest record that counts in PoolSize
 	PoolNewest Timestamp `json:"poolNewest,omitzero"` // arrival of the newest one
 
-	// ProtocolVersion is that of the genesis. It is absent for version 0, and in the status of older programs.
+	// ProtocolVersion is that of the genesis. It is absent for version 0.
 	ProtocolVersion uint32 `json:"protocolVersion,omitempty"`
 
-	// Halt is why this node expects no next block; nil: it expects one, or its release is 0.2.0 or earlier.
+	// Halt is why this node expects no next block; nil: it expects one.
 	Halt *Halt `json:"halt,omitempty"`
-	// RuleHolds is the result of the newest evaluation of the builder rule; nil: the release is 0.2.0 or earlier.
+	// RuleHolds is the result of the newest evaluation of the builder rule.
 	RuleHolds *bool `json:"ruleHolds,omitempty"`
 	// DecidingSince is when the validators began to decide on the next block; absent: they have not.
 	DecidingSince Timestamp `json:"decidingSince,omitzero"`
@@ -91,10 +91,10 @@ type Status struct {
 	VolumeFull bool `json:"volumeFull,omitempty"`
 
 	// Time is the time that a block would get now: the node's clock, but not before the newest block or the genesis.
-	// Clients take the t of unsigned records from it. It is absent up to release 0.3.0.
+	// Clients take the t of unsigned records from it.
 	Time Timestamp `json:"time,omitzero"`
 
-	// Archive is present if the node keeps all blocks, unless its release is 0.3.0 or earlier.
+	// Archive is present if the node keeps all blocks.
 	Archive *ArchiveStatus `json:"archive,omitempty"`
 	// KeepBlocks is the number of blocks that the node keeps. It is absent if the node keeps all.
 	KeepBlocks uint64 `json:"keepBlocks,omitempty"`
@@ -105,10 +105,10 @@ type Status struct {
 	// PoolSubscribers counts the connections to this node that follow the topic pool, as each open web page does.
 	PoolSubscribers int `json:"poolSubscribers,omitempty"`
 
-	// Backfill is absent up to release 0.5.0, whose nodes never fetch the blocks below a snapshot.
+	// Backfill is the progress of fetching the blocks below a snapshot.
 	Backfill *Backfill `json:"backfill,omitempty"`
 
-	// LastRevert is where the newest revert led. It is absent without a revert, and after one by release 0.5.0.
+	// LastRevert is where the newest revert led. It is absent without a revert, or if the node has no record of it.
 	LastRevert *Revert `json:"lastRevert,omitempty"`
 }
 
