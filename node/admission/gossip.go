@@ -9,17 +9,17 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// The limits of gossip count a record with data several times: see gossipWeight.
+// These limits apply to the sum of gossipWeight: a record without data counts once, and one with data up to 17 times.
 const (
-	// maxGossipRecords keeps a message below 300 kB, so that it does not delay those behind it.
+	// maxGossipRecords keeps a message below 300 kB, so that it does not delay later messages on the same link.
 	maxGossipRecords = 1_000
-	// maxInitialGossipRecords is the number of records that a new peer is sent. It requests
-	// others when proposals contain them, or gets them from Regossip.
+	// maxInitialGossipRecords is the number of pending records that this node sends to a new peer. The peer requests
+	// the remaining records when a proposal contains them, or receives them from Regossip.
 	maxInitialGossipRecords = 10_000
 )
 
-// ReceiveGossip queues the records that a peer sends, except for those that the node has. If the queue is full,
-// they are lost, and requested when proposals contain them.
+// ReceiveGossip queues the records of a peer's message for verification, except for records that are already in the pool.
+// If the queue is full, it drops the message. The node then requests a missing record when a proposal contains it.
 func (c *Controller) ReceiveGossip(from types.PublicKey, payload []byte) error {
 	if c.Peers.IsGossipIgnored(from) {
 		return nil
@@ -34,8 +34,8 @@ func (c *Controller) ReceiveGossip(from types.PublicKey, payload []byte) error {
 	return nil
 }
 
-// decodeMissing decodes the records of a message that are not in the pool. It skips system records, which never
-// enter a pool, and whose size the queue does not count.
+// decodeMissing decodes the records of a message that are not in the pool. It skips system records: they never
+// enter a pool, and the queue's memory limit does not count their size.
 func (c *Controller) decodeMissing(payload []byte) ([]*types.Record, error) {
 	d := types.NewDecoder(payload)
 	count := d.Uint32()
@@ -62,15 +62,15 @@ func (c *Controller) decodeMissing(payload []byte) ([]*types.Record, error) {
 	return records, d.Finish()
 }
 
-// filterGossip removes the records of peers that the state does not allow. Directly before their verification,
-// that includes those that were committed while they waited.
+// filterGossip removes the gossiped records that are invalid in the current state. It runs directly before signatures are
+// verified, so it also removes the records that a block has committed while they waited in the queue.
 func (c *Controller) filterGossip(requests []request) {
 	view := c.Chain.View()
 	defer view.Close()
 
 	now := c.now()
 	for i, r := range requests {
-		if r.result != nil {
+		if isFromClient := r.result != nil; isFromClient {
 			continue
 		}
 
@@ -81,8 +81,8 @@ func (c *Controller) filterGossip(requests []request) {
 	}
 }
 
-// addGossip adds the records of a peer to the pool one by one. Errors do not matter: if a proposal
-// contains a record that is not in the pool, this node requests it.
+// addGossip adds the records of a peer to the pool one by one. It ignores a rejection by the pool: if a proposal
+// contains a record that is not in the pool, this node requests the record.
 func (c *Controller) addGossip(r request, verified []types.VerifiedRecord, errs []error) {
 	if hasError(errs) {
 		c.Peers.IgnoreGossip(r.peer)
@@ -97,7 +97,8 @@ func (c *Controller) addGossip(r request, verified []types.VerifiedRecord, errs 
 			continue
 		}
 
-		// A block may have come meanwhile. The pool knows its nonces, but not its unsigned records.
+		// A block may have committed the record during its verification. The pool rejects a signed record by its used
+		// nonce. An unsigned record has no nonce, so only the state can detect the repetition.
 		_, signed := one.Record().Signer(view.State().Authority())
 		if signed || view.State().CheckRecord(one.Record(), now) == nil {
 			_ = c.Pool.Add(one, now)
@@ -105,8 +106,8 @@ func (c *Controller) addGossip(r request, verified []types.VerifiedRecord, errs 
 	}
 }
 
-// CombineGossip states for how long no proposer needs new records. Under load, those of clients then wait briefly for
-// others before they go to the peers. Each call replaces the last one.
+// CombineGossip sets the slack: the time for which no proposer needs new records. Under load, the node uses that time to
+// batch the records of its clients into fewer messages to its peers. Each call replaces the previous slack.
 func (c *Controller) CombineGossip(slack time.Duration) { c.outbox.setSlack(slack) }
 
 // Announce sends the oldest records of the pool to a new peer.
@@ -123,12 +124,12 @@ func gossip(records []*types.Record, send func(records []byte)) {
 	}
 }
 
-// gossipWeight returns the size of a record in units of the largest one without data: 1 to 17.
+// gossipWeight returns the size of a record in units of the largest record without data: 1 to 17.
 func gossipWeight(r *types.Record) int {
 	return (len(r.Raw()) + types.MaxRecordBytes - 1) / types.MaxRecordBytes
 }
 
-// firstByWeight returns the first records, with a weight of at most limit together.
+// firstByWeight returns the longest prefix of records whose total gossipWeight is at most limit.
 func firstByWeight(records []*types.Record, limit int) []*types.Record {
 	for i, r := range records {
 		if limit -= gossipWeight(r); limit < 0 {
@@ -139,8 +140,8 @@ func firstByWeight(records []*types.Record, limit int) []*types.Record {
 	return records
 }
 
-// detachRecords copies records if they are a small part of the message that they arrived in, which
-// they would otherwise keep in memory.
+// detachRecords copies records that are less than a quarter of their message. A decoded record points into the message's
+// buffer, so even one record would keep the whole buffer in memory.
 func detachRecords(records []*types.Record, messageBytes int) []*types.Record {
 	const minShare = 4 // a quarter
 	size := 0

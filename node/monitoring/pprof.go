@@ -38,8 +38,9 @@ var (
 	traceRecorder = recorder{defaultSeconds: 1, maxSeconds: maxTraceSeconds, start: trace.Start, stop: trace.Stop}
 )
 
-// handlePprof adds the routes that go tool pprof expects. Package net/http/pprof is not used, because its import
-// registers handlers on http.DefaultServeMux in every program that contains a node.
+// handlePprof adds the routes that go tool pprof expects. The port has no authentication, so it does not use the handlers
+// of net/http/pprof: they print the arguments of functions for debug=2, and limit neither the duration nor the number of
+// profiles. Importing that package would also register them on http.DefaultServeMux.
 func handlePprof(mux *http.ServeMux) {
 	slots := make(chan struct{}, maxProfiles)
 	limit := func(serve http.HandlerFunc) http.HandlerFunc {

@@ -1,5 +1,7 @@
-// Package pruned has the errors for what a node lacks of its history. They name the height, so that the client API can tell
-// "not yet" from "never" while backfill runs. They give no advice, which depends on the request: package rpc adds it.
+// Package pruned defines the errors for old blocks and draws that a node does not store.
+//
+// Each error carries the missing height. The client API uses it to check whether backfill will fetch that height, and
+// then asks the client to retry. The messages contain no advice, because that depends on the request: package rpc adds it.
 package pruned
 
 import (
@@ -8,10 +10,10 @@ import (
 	"github.com/posnet/posnet/node/errdefs"
 )
 
-// Missing is what a request has needed.
+// Missing identifies the block or draw that a request needs and the node does not store.
 type Missing struct {
 	Height uint64
-	IsDraw bool // the node has the block, but not its seed
+	IsDraw bool // only the draw is missing: the node stores the block, but not its seed
 }
 
 type missingError struct {
@@ -21,16 +23,16 @@ type missingError struct {
 
 func (e missingError) Unwrap() error { return e.error }
 
-// Wrap adds to an error what was missing. Its message and its kind stay.
+// Wrap attaches m to an error, for Find. It changes neither the message nor the errdefs kind.
 func (m Missing) Wrap(err error) error { return missingError{err, m} }
 
-// Find returns what was missing, if an error says so.
+// Find returns the Missing that Wrap has attached to err, or to an error that err wraps.
 func Find(err error) (m Missing, isFound bool) {
 	e, isFound := errors.AsType[missingError](err)
 	return e.missing, isFound
 }
 
-// Block returns the error for a block below the earliest one.
+// Block returns the error for a block below the earliest height that the node stores.
 func Block(height, earliest uint64) error {
 	return Missing{Height: height}.Wrap(errdefs.Pruned.Errorf("this node has pruned block %d: its oldest is block %d", height, earliest))
 }
