@@ -18,7 +18,7 @@ type Backfill struct {
 // IsActive reports whether the node is fetching older blocks. The receiver can be nil.
 func (b *Backfill) IsActive() bool { return b != nil && b.Active }
 
-// FirstExecutedHeight returns the height of the oldest block that the node has with its events, for any release.
+// FirstExecutedHeight returns the height of the oldest block that the node has with its events.
 func (s *Status) FirstExecutedHeight() uint64 {
 	if s.Backfill == nil {
 		return s.EarliestHeight
@@ -26,7 +26,7 @@ func (s *Status) FirstExecutedHeight() uint64 {
 	return max(s.EarliestHeight, s.Backfill.ExecutedFrom)
 }
 
-// FirstSeedHeight returns the height of the oldest block that the node has with its draw, for any release.
+// FirstSeedHeight returns the height of the oldest block that the node has with its draw.
 func (s *Status) FirstSeedHeight() uint64 {
 	if s.Backfill == nil || s.Backfill.DrawsFrom == 0 {
 		return s.FirstExecutedHeight()

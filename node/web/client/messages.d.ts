@@ -107,7 +107,7 @@ export interface BlockEvents {
   events: ChainEvent[];
   /** the next frame continues this block */
   more?: boolean;
-  /** Hash is that of the block. Nodes up to release 0.6.0 omit it. */
+  /** Hash is that of the block. */
   hash?: string;
 }
 
@@ -116,7 +116,7 @@ export interface BlockRecords {
   height: number;
   /** of this block, in order; empty if none matches */
   records: CommittedRecord[];
-  /** Hash is that of the block. Nodes up to release 0.6.0 omit it. */
+  /** Hash is that of the block. */
   hash?: string;
 }
 
@@ -1062,15 +1062,15 @@ export interface Status {
   poolOldest?: string;
   /** arrival of the newest one */
   poolNewest?: string;
-  /** ProtocolVersion is that of the genesis. It is absent for version 0, and in the status of older programs. */
+  /** ProtocolVersion is that of the genesis. It is absent for version 0. */
   protocolVersion?: number;
-  /** Halt is why this node expects no next block; nil: it expects one, or its release is 0.2.0 or earlier. */
+  /** Halt is why this node expects no next block; nil: it expects one. */
   halt?: {
     reason: string;
     /** one sentence */
     message: string;
   };
-  /** RuleHolds is the result of the newest evaluation of the builder rule; nil: the release is 0.2.0 or earlier. */
+  /** RuleHolds is the result of the newest evaluation of the builder rule. */
   ruleHolds?: boolean;
   /** DecidingSince is when the validators began to decide on the next block; absent: they have not. */
   decidingSince?: string;
@@ -1105,9 +1105,9 @@ export interface Status {
   /** VolumeFull is true while the node stores no blocks for lack of space. */
   volumeFull?: boolean;
   /** Time is the time that a block would get now: the node's clock, but not before the newest block or the genesis.
-   * Clients take the t of unsigned records from it. It is absent up to release 0.3.0. */
+   * Clients take the t of unsigned records from it. */
   time?: string;
-  /** Archive is present if the node keeps all blocks, unless its release is 0.3.0 or earlier. */
+  /** Archive is present if the node keeps all blocks. */
   archive?: {
     /** MissingTo is 0 unless the node is stranded. Then no connected peer has the blocks above the node's height up to
      * this one. The node waits for them, because a state sync would delete its own blocks. */
@@ -1119,7 +1119,7 @@ export interface Status {
   reverts?: number;
   /** PoolSubscribers counts the connections to this node that follow the topic pool, as each open web page does. */
   poolSubscribers?: number;
-  /** Backfill is absent up to release 0.5.0, whose nodes never fetch the blocks below a snapshot. */
+  /** Backfill is the progress of fetching the blocks below a snapshot. */
   backfill?: {
     /** Active is true while the node lacks older blocks that it should keep, or their draws, and a connected peer offers
      * them. It is fetching them. */
@@ -1130,10 +1130,10 @@ export interface Status {
     obstacle?: string;
     /** ExecutedFrom is the height of the oldest block that is not backfilled. Older ones lack their events. */
     executedFrom: number;
-    /** DrawsFrom is the height of the oldest block that has its draw. Release 0.6.0 omits it, and has draws from ExecutedFrom on. */
+    /** DrawsFrom is the height of the oldest block that has its draw. */
     drawsFrom?: number;
   };
-  /** LastRevert is where the newest revert led. It is absent without a revert, and after one by release 0.5.0. */
+  /** LastRevert is where the newest revert led. It is absent without a revert, or if the node has no record of it. */
   lastRevert?: {
     checkpoint: string;
     /** of the checkpoint */
