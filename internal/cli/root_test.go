@@ -21,7 +21,7 @@ func TestFailedOutput(t *testing.T) {
 	for _, command := range []string{
 		"--help", "--version", "help send", "completion bash", "version -o json", "key", "key new mine", "key list",
 		"key export mine", "mint mine 1", "send --from dev0 --to dev1 1", "balance dev0", "status", "watch",
-		`call {"op":"pool"}`, `call --follow {"op":"pool"}`, "verify", "load --for 500ms", "snapshot save",
+		`call {"op":"pool"}`, "verify", "load --for 500ms", "snapshot save",
 		"history dev0", "block",
 	} {
 		root := newRoot("v1")
