@@ -73,7 +73,6 @@ func TestFollowersNoticePositionBeyondHead(t *testing.T) {
 	beyond := client.ErrBeyondHead.Error()
 	wantEnd(t, &wg, n, client.FollowOptions{From: head + 2}, beyond)
 	wantEnd(t, &wg, n, client.FollowOptions{From: head + 1, Index: 1}, beyond)
-	wantEnd(t, &wg, connect(t, dialecttest.All()["older"].Serve(t, urls[0])), client.FollowOptions{From: 5000}, beyond)
 	wantEnd(t, &wg, pinned, client.FollowOptions{From: 5000}, "reported\n"+beyond)
 	if err := followError(t.Context(), n, client.FollowOptions{From: head + 1, Index: 1}); !errors.Is(err, client.ErrBeyondHead) {
 		t.Errorf("the loop that resumes without OnWait has ended with %v", err)

@@ -89,26 +89,6 @@ func TestTemporaryErrorIsNoNonceConflict(t *testing.T) {
 	wantBalance(t, n, shop, 1)
 }
 
-func TestOnlyUnknownOperationMeansNoEvents(t *testing.T) {
-	t.Parallel()
-	_, urls := startNodes(t, 1, atOnce)
-
-	for reason, want := range map[message.ErrorReason]bool{
-		message.ReasonUnknownOperation: true,
-		message.ReasonPruned:           false,
-	} {
-		n := connect(t, startRelay(t, urls[0], func(op message.Op, r *message.Response) {
-			if op == message.OpEvents {
-				r.Status, r.Reason = message.StatusNotFound, reason
-			}
-		}).url)
-
-		if _, err := n.Events(t.Context(), message.EventQuery{}); errors.Is(err, client.ErrNoEvents) != want {
-			t.Errorf("%s: got %v", reason, err)
-		}
-	}
-}
-
 func TestRecordsHaveReasonCodes(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()

@@ -107,9 +107,7 @@ var situations = []struct {
 
 	{name: "clock behind", run: wrongClock{shift: 8 * time.Hour}.run},
 	{name: "clock ahead", run: wrongClock{shift: -8 * time.Hour}.run},
-	{name: "clock behind, older node", run: wrongClock{shift: 8 * time.Hour, isOlder: true}.run},
-	{name: "clock ahead, older node", run: wrongClock{shift: -8 * time.Hour, isOlder: true}.run},
-	{name: "idle for days, older node", run: idleOlderNode},
+	{name: "refused time", run: refusedTime},
 	{name: "clocks set back", run: clocksSetBack},
 	{name: "frozen clock", run: frozenClock, except: realClockOnly},
 

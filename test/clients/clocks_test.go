@@ -3,37 +3,21 @@ package clients_test
 import (
 	"bytes"
 	"regexp"
+	"sync/atomic"
 	"time"
+
+	"github.com/posnet/posnet/node/rpc/message"
 )
 
-// statusTime matches the field of the status that nodes up to 0.3.0 lack.
+// statusTime matches the field of the status from which clients take the time of a mint.
 var statusTime = regexp.MustCompile(`,"time":"[^"]*"`)
 
-// olderNode returns the address of the first node, as that of an earlier release.
-func (f *fixture) olderNode() string {
-	g := &gateway{edit: func(response []byte) []byte {
-		if !bytes.Contains(response, []byte(`"headTime":`)) {
-			return response
-		}
-		return statusTime.ReplaceAll(response, nil)
-	}}
-
-	return g.start(f.T, f.address())
-}
-
 // wrongClock is a situation in which the clock of the node is ahead of that of the client by shift.
-type wrongClock struct {
-	shift   time.Duration
-	isOlder bool
-}
+type wrongClock struct{ shift time.Duration }
 
 func (w wrongClock) run(f *fixture) {
 	clock := f.useShiftedNetwork(w.shift)
-	if w.isOlder {
-		f.open(f.olderNode())
-	} else {
-		f.open(f.address())
-	}
+	f.open(f.address())
 
 	f.expect(committed, f.mint(1).times(3))
 	f.expect(committed, f.transfer(1))
@@ -44,13 +28,27 @@ func (w wrongClock) run(f *fixture) {
 	f.expectIncome(7)
 }
 
-// Here only the clock of the client can give a mint its time.
-func idleOlderNode(f *fixture) {
-	const idle = 72 * time.Hour
-	f.useShiftedNetwork(-idle).advance(idle)
+// A node refuses the time of a mint, as it does if that time is from a node with another clock.
+func refusedTime(f *fixture) {
+	var isShifted atomic.Bool
+	isShifted.Store(true)
 
-	f.open(f.olderNode())
+	g := &gateway{edit: func(response []byte) []byte {
+		if bytes.Contains(response, []byte(message.ReasonTimeOutOfRange)) {
+			isShifted.Store(false)
+		}
+		if !isShifted.Load() || !bytes.Contains(response, []byte(`"onlineStake":`)) {
+			return response
+		}
+		return statusTime.ReplaceAll(response, []byte(`,"time":"2100-01-01T00:00:00Z"`))
+	}}
+	f.open(g.start(f.T, f.address()))
+
 	f.expect(committed, f.mint(1))
+	f.expectIncome(1)
+	if isShifted.Load() {
+		f.Error("the node has refused no time")
+	}
 }
 
 // The chain was created while all clocks were ahead. Its time stands still until they have caught up.
@@ -71,15 +69,12 @@ func clocksSetBack(f *fixture) {
 
 func frozenClock(f *fixture) {
 	var income uint64
+	f.open(f.address())
 
-	for _, address := range []string{f.address(), f.olderNode()} {
-		f.open(address)
-
-		for _, at := range []time.Time{time.Now(), time.Now().AddDate(70, 0, 0), time.Unix(0, 0)} {
-			for _, r := range []request{f.mint(1), f.transfer(1)} {
-				r.FrozenAt = new(at.Unix())
-				income += uint64(len(f.expect(committed, r.times(3))))
-			}
+	for _, at := range []time.Time{time.Now(), time.Now().AddDate(70, 0, 0), time.Unix(0, 0)} {
+		for _, r := range []request{f.mint(1), f.transfer(1)} {
+			r.FrozenAt = new(at.Unix())
+			income += uint64(len(f.expect(committed, r.times(3))))
 		}
 	}
 	f.expectIncome(income)

@@ -81,9 +81,8 @@ func TestEarningsAddUpToRewardsAndSlashes(t *testing.T) {
 
 func TestNoEarningsWithoutAllEvents(t *testing.T) {
 	for name, address := range map[string]string{
-		"pruned":     serve(t, smallChain(), 5),
-		"older node": withoutEvents(t, serve(t, smallChain(), 1)),
-		"too many":   serve(t, testchain.EventChain(3, message.MaxEvents), 1),
+		"pruned":   serve(t, smallChain(), 5),
+		"too many": serve(t, testchain.EventChain(3, message.MaxEvents), 1),
 	} {
 		if e := readEarnings(t, address, anna); e != nil {
 			t.Errorf("%s: the command reports %+v", name, *e)

@@ -93,7 +93,7 @@ func TestStreamResumesWithinABlock(t *testing.T) {
 	address := serve(t, testchain.EventChain(3, message.MaxEvents), 1)
 
 	var isCut atomic.Bool
-	unreliable := proxy(t, address, bytes.Clone, func(frame []byte) bool {
+	unreliable := proxy(t, address, func(frame []byte) bool {
 		return bytes.Contains(frame, []byte(`"more":true`)) && !isCut.Swap(true)
 	})
 
@@ -172,32 +172,7 @@ func TestMissingEventsAreReported(t *testing.T) {
 
 	// The node has this block, but not the state before it.
 	_, err := follow(t, address, client.FollowEventsOptions{From: 14})
-	if e, ok := errors.AsType[*client.Error](err); !ok || e.Status != 404 || errors.Is(err, client.ErrNoEvents) {
+	if e, ok := errors.AsType[*client.Error](err); !ok || e.Status != 404 {
 		t.Errorf("following from block 14: %v", err)
-	}
-}
-
-func TestOlderNode(t *testing.T) {
-	address := withoutEvents(t, serve(t, smallChain(), 1))
-
-	_, readErr := connect(t, address).Events(t.Context(), message.EventQuery{})
-	_, followErr := follow(t, address, client.FollowEventsOptions{})
-	if !errors.Is(readErr, client.ErrNoEvents) || !errors.Is(followErr, client.ErrNoEvents) {
-		t.Errorf("the errors are %v and %v", readErr, followErr)
-	}
-
-	_, _, err := run(t, wallet.NewEvents, "--url", address)
-	if err == nil || !strings.Contains(err.Error(), "upgrade it") {
-		t.Errorf("posnet events: %v", err)
-	}
-
-	history, notes, err := run(t, wallet.NewHistory, anna.String(), "--url", address, "-o", "json")
-	if err != nil || !onlyLag.MatchString(notes) || !strings.Contains(history, `"undelegate"`) || strings.Contains(history, `"event`) {
-		t.Errorf("posnet history: %s%s%v", history, notes, err)
-	}
-
-	delegations, notes, err := run(t, wallet.NewDelegations, anna.String(), "--url", address)
-	if err != nil || !onlyLag.MatchString(notes) || !strings.Contains(delegations, "BONDED") || strings.Contains(delegations, "KIND") {
-		t.Errorf("posnet delegations: %s%s%v", delegations, notes, err)
 	}
 }

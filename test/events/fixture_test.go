@@ -2,7 +2,6 @@
 package events
 
 import (
-	"bytes"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -99,7 +98,7 @@ func readAll(t *testing.T, address string, f message.EventFilter) (events []mess
 }
 
 // proxy passes frames between clients and a node. It closes a connection after a frame for which isLast is true.
-func proxy(t *testing.T, address string, rewrite func(request []byte) []byte, isLast func(frame []byte) bool) string {
+func proxy(t *testing.T, address string, isLast func(frame []byte) bool) string {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		front, err := new(websocket.Upgrader).Upgrade(w, r, nil)
 		if err != nil {
@@ -115,7 +114,7 @@ func proxy(t *testing.T, address string, rewrite func(request []byte) []byte, is
 		go func() {
 			defer back.Close()
 			for _, request, err := front.ReadMessage(); err == nil; _, request, err = front.ReadMessage() {
-				back.WriteMessage(websocket.TextMessage, rewrite(request))
+				back.WriteMessage(websocket.TextMessage, request)
 			}
 		}()
 		for _, frame, err := back.ReadMessage(); err == nil; _, frame, err = back.ReadMessage() {
@@ -127,12 +126,6 @@ func proxy(t *testing.T, address string, rewrite func(request []byte) []byte, is
 	t.Cleanup(server.Close)
 
 	return server.Listener.Addr().String()
-}
-
-// withoutEvents returns the address of a node that knows neither the operation nor the topic, as earlier releases.
-func withoutEvents(t *testing.T, address string) string {
-	rename := func(request []byte) []byte { return bytes.ReplaceAll(request, []byte(`"events"`), []byte(`"unknown"`)) }
-	return proxy(t, address, rename, func([]byte) bool { return false })
 }
 
 // run runs a command, which reads the keys of the user.

@@ -94,17 +94,10 @@ def test_threads_do_not_compete_for_nonces(solo, shop):
 
 
 @pytest.mark.parametrize("year", [1960, 2100])
-@pytest.mark.parametrize("is_old_node", [False, True])
-def test_a_wrong_clock(proxy, payer, shop, monkeypatch, year, is_old_node):
-    def hide_time(op, request):
-        response = proxy.forward(request)
-        return response.replace(b'"time":', b'"none":') if op == "status" else response
-
-    if is_old_node:
-        proxy.respond = hide_time
+def test_a_wrong_clock(shared, payer, shop, monkeypatch, year):
     monkeypatch.setattr(time, "time_ns", lambda: (year - 1970) * 365 * 86400 * 10**9)
 
-    skewed = Client(proxy.address)
+    skewed = Client(shared.urls[0])
     records = [skewed.mint(shop, 1), skewed.mint(shop, 1), skewed.transfer(payer, shop, 1)]
     assert skewed.history(shop) == records[::-1]
 

@@ -1,4 +1,4 @@
-// Package dialecttest makes a real node respond like one of another release, or not at all.
+// Package dialecttest makes a real node respond with other texts, or not at all.
 package dialecttest
 
 import (
@@ -16,9 +16,6 @@ type Dialect func(frame []byte) []byte
 var (
 	errorText  = regexp.MustCompile(`^(\{"status":[45]\d\d,"error":)"(?:[^"\\]|\\.)*"`)
 	recordText = regexp.MustCompile(`("state":"\w+",[^{}]*?"reason":)"(?:[^"\\]|\\.)*"`)
-	newFields  = regexp.MustCompile(`,"reason":"\w+"(,"response":null)|,"reasonCode":"\w+"`)
-	headField  = regexp.MustCompile(`("topics":\[[^]]*],"height":\d+),"head":\d+`)
-	timeField  = regexp.MustCompile(`("headTime":.*),"time":"[^"]*"`)
 )
 
 // All returns the dialects in which clients must reach the same outcomes, by name.
@@ -27,10 +24,6 @@ func All() map[string]Dialect {
 		"current":    func(frame []byte) []byte { return frame },
 		"scrambled":  withText("lorem ipsum"),
 		"misleading": withText("pool[0].nonce There is no operation"),
-		"older": func(frame []byte) []byte {
-			frame = timeField.ReplaceAll(frame, []byte("$1"))
-			return headField.ReplaceAll(newFields.ReplaceAll(frame, []byte("$1")), []byte("$1"))
-		},
 	}
 }
 

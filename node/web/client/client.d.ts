@@ -147,8 +147,7 @@ export class Network {
   /** Returns a page of events, which can be short or empty. Its field next is the cursor of the next page. */
   events(query?: EventQuery | Optional<EventQuery>): Promise<EventPage>;
   /**
-   * Is like follow for events, but can throw RangeError even without onwait. This method and events throw
-   * RejectedError if the node is too old for them.
+   * Is like follow for events, but can throw RangeError even without onwait.
    */
   followEvents(
     options?: (FollowOptions & EventFilter) | Optional<FollowOptions & EventFilter>,
@@ -246,10 +245,7 @@ export class Client {
 export class RejectedError extends Error {
   constructor(status: number, message: string, reason?: string);
   status: number;
-  /**
-   * A stable code, such as NonceConflict, TimeOutOfRange, UnknownOperation or Pruned. Older nodes send none: the
-   * client then infers the first three.
-   */
+  /** A stable code, such as NonceConflict, TimeOutOfRange, UnknownOperation or Pruned. */
   reason?: string;
 }
 

@@ -2,7 +2,7 @@
 /** @import * as api from "./client.js" */
 import { expandName, parseKey } from "./accounts.js";
 import { checkSignal, lowerHex, maxRequestBytes, timeoutError } from "./arguments.js";
-import { ConnectionError, RejectedError, errorReason, isHeldByNonce, maxDelay } from "./failover.js";
+import { ConnectionError, RejectedError, isHeldByNonce, maxDelay } from "./failover.js";
 import {
   GENESIS, VerificationError, certifiedStake, draw, headerHash, isKeyed, isQuorum, networkId, placeOf, recordId,
   signRecord, verifyPath, verifyProof,
@@ -156,7 +156,7 @@ export class Client {
       if (!request) return;
       this.#waiting.delete(message.id);
 
-      if (message.status >= 300) request.reject(new RejectedError(message.status, message.error, errorReason(message)));
+      if (message.status >= 300) request.reject(new RejectedError(message.status, message.error, message.reason));
       else request.resolve(request.raw ? data : message.response);
     };
   }

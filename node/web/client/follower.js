@@ -23,16 +23,6 @@ const maxBuffered = 2000;
 const beyondHeadTimeout = 5000;
 
 /**
- * Throws an error again, with a clear message if the node does not know the operation events.
- * @param {Error & { reason?: string }} error
- * @returns {never}
- */
-export function explainOldNode(error) {
-  if (error.reason === "UnknownOperation") error.message = "the node is too old for events: upgrade it";
-  throw error;
-}
-
-/**
  * Yields items until the signal aborts. It has its own connection, because a node allows one stream on each.
  * @template {keyof Items} T
  * @param {Chain} chain
@@ -184,7 +174,7 @@ async function* followBlocks(chain, topic, { from, start, resumed, ...filter }, 
       checkHistory(chain, client, { networkId: resumed?.networkId, reverts });
 
       // The events are first: backfill does not bring them, so the loop must not wait for their blocks.
-      if (topic === "events") await client.call(topic, { from: last && from, limit: 1 }).catch(explainOldNode);
+      if (last && topic === "events") await client.call(topic, { from, limit: 1 });
       if (last) await checkLastBlock(client, last, checkFirstPosition, signal);
 
       const blocks = bufferBlocks(client, topic);
@@ -222,7 +212,7 @@ async function* followBlocks(chain, topic, { from, start, resumed, ...filter }, 
     } catch (error) {
       if (isBackfilling(error)) refusals = 0; // those of other nodes must not end the wait for this one
 
-      // Another node may have the pruned blocks, or a newer version.
+      // Another node may have the pruned blocks.
       const tryNext = hasStatus(error, 400, 404) && ++refusals < chain.urls.length;
       if (signal.aborted) return;
       if (!tryNext && !isTemporary(error)) throw resumed ? explainPrunedBookmark(error) : error;

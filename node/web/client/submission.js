@@ -9,7 +9,7 @@ import {
   messageOf, observeHeight, revertsOf,
 } from "./failover.js";
 import { recordId, signRecord } from "./protocol.js";
-import { TimeSearch, signedTime } from "./recordtime.js";
+import { maxBadTimes, signedTime, unsignedTime } from "./recordtime.js";
 import { costOf, isFrom, pays, totalCost } from "./transfers.js";
 
 /** Seconds after its time t in which a block can include an unsigned record. */
@@ -94,7 +94,7 @@ export class Submission {
   /** Why there is no outcome yet. */
   #reason = "no node has responded";
   #lastProgress = "";
-  #times = new TimeSearch();
+  #badTimes = 0;
   #search = new BlockSearch();
   /** @type {Promise<void> | undefined} The first block after the last request for the record. */
   #nextBlock;
@@ -211,7 +211,7 @@ export class Submission {
     } else {
       const status = await client.call("status");
       origin.reverts ??= revertsOf(client);
-      record = { ...body, t: this.#times.next(status) };
+      record = { ...body, t: unsignedTime(status) };
       head = status.height;
     }
 
@@ -318,7 +318,7 @@ export class Submission {
       if (!isConflict) this.#refusal = reason;
     } else if (isConflict) {
       this.#pending = undefined;
-    } else if (error.reason === "TimeOutOfRange" && this.#times.retry()) {
+    } else if (error.reason === "TimeOutOfRange" && ++this.#badTimes <= maxBadTimes) {
       this.#pending = undefined;
     } else {
       return this.#dropped(reason);

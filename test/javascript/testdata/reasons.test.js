@@ -68,16 +68,14 @@ describe("loops do not wait in silence", { concurrency: true }, () => {
   });
 
   for (const method of ["follow", "followEvents"]) {
-    for (const name of ["current", "older"]) {
-      test(`${method}, ${name}: a position beyond the head is an error`, async (t) => {
-        const network = open(t, dialects[name]);
-        const { height } = await network.call("status");
+    test(`${method}: a position beyond the head is an error`, async (t) => {
+      const network = open(t);
+      const { height } = await network.call("status");
 
-        const onwait = method === "follow" ? () => {} : undefined;
-        const positions = [{ from: height + 2, onwait }, { after: { height: height + 1, index: 0 } }];
-        await Promise.all(positions.map((position) => assert.rejects(network[method](position).next(), RangeError)));
-      });
-    }
+      const onwait = method === "follow" ? () => {} : undefined;
+      const positions = [{ from: height + 2, onwait }, { after: { height: height + 1, index: 0 } }];
+      await Promise.all(positions.map((position) => assert.rejects(network[method](position).next(), RangeError)));
+    });
 
     test(`${method}: with a pinned id, the nodes merely lag`, async (t) => {
       await assert.rejects(open(t)[method]({ from: 5000, onwait() {} }).next(), /to wait, set networkId/);

@@ -9,7 +9,7 @@ from typing import TypeVar
 
 from ._accounts import Key
 from ._arguments import check_callback
-from ._clock import RecordClock, monotonic
+from ._clock import monotonic, record_time
 from ._errors import DroppedError, NotFoundError, NotYetError, PosnetError, RejectedError, UnknownOutcomeError
 from ._funds import check_funds
 from ._node import describe_progress, retry
@@ -22,8 +22,9 @@ from ._senders import lock_sender
 # Seconds that a record waits for a lower nonce, which may be on its way from another node.
 _GAP_TIMEOUT = 1
 
-# How often a mint is repeated with another time. That suffices for an old node whose chain was idle for a day.
-_MAX_TIME_REFUSALS = 24
+# How often a mint is repeated with another time. The refused time may be from a node with another clock, or an equal
+# record in a pruned block may have used it.
+_MAX_TIME_REFUSALS = 3
 
 OnPending = Callable[[JSON], object]
 
@@ -50,7 +51,7 @@ class Submission:
         self._drop: DroppedError | None = None  # why the node has dropped it; it is being canceled
         self._gap_since: float | None = None
         self._status: JSON = {}  # of the node, at the start of this step
-        self._clock = RecordClock()
+        self._time_refusals = 0
 
     def send(self, template: JSON, timeout: float) -> Record:
         """Returns the record when it is final."""
@@ -145,22 +146,20 @@ class Submission:
             if reserves_tokens:
                 sender.pooled_costs[nonce] = 0 if self._template.get("receiver") == key.account else cost
 
-            record = {**self._template, "t": self._clock.next_time(self._status), "nonce": nonce}
+            record = {**self._template, "t": record_time(self._status), "nonce": nonce}
             self._merge_new(sign(record, key, self._node.network_id), height)
 
     def _submit_unsigned(self) -> None:
         while True:
-            record = {**self._template, "t": self._clock.next_time(self._status)}
+            record = {**self._template, "t": record_time(self._status)}
             try:
                 self._merge_new(record, self._node.height)
                 return
             except RejectedError as error:
-                # Nodes up to 0.2.0 send no reason.
-                is_wrong_time = error.reason == "TimeOutOfRange" or str(error).startswith("pool[0].t ")
-                if not is_wrong_time or self._clock.refusals == _MAX_TIME_REFUSALS:
+                if error.reason != "TimeOutOfRange" or self._time_refusals == _MAX_TIME_REFUSALS:
                     raise
 
-            self._clock.refusals += 1
+            self._time_refusals += 1
             self._status = self._origin.status()
 
     def _merge_new(self, record: JSON, height: int) -> None:
@@ -287,7 +286,7 @@ class Submission:
             "author": key.account,
             "bpm": 0,
             "nonce": nonce,
-            "t": self._clock.next_time(self._status),
+            "t": record_time(self._status),
         }
         try:
             self._merge(sign(reading, key, self._node.network_id))
