@@ -64,28 +64,14 @@ func TestFollowersNoticePositionBeyondHead(t *testing.T) {
 	defer pinned.Close()
 
 	var wg sync.WaitGroup
-	waiting := make(chan error, 1)
-	go func() {
-		onHeight := func(uint64) error { return errReported }
-		waiting <- followError(t.Context(), n, client.FollowOptions{From: head + 2, OnHeight: onHeight})
-	}()
-
 	beyond := client.ErrBeyondHead.Error()
 	wantEnd(t, &wg, n, client.FollowOptions{From: head + 2}, beyond)
 	wantEnd(t, &wg, n, client.FollowOptions{From: head + 1, Index: 1}, beyond)
 	wantEnd(t, &wg, pinned, client.FollowOptions{From: 5000}, "reported\n"+beyond)
-	if err := followError(t.Context(), n, client.FollowOptions{From: head + 1, Index: 1}); !errors.Is(err, client.ErrBeyondHead) {
-		t.Errorf("the loop that resumes without OnWait has ended with %v", err)
-	}
-	wg.Wait()
-
-	// Without OnWait, a loop outlasts the others and gets its block.
-	for range 2 {
-		pay(t.Context(), n, 1).want(t, client.Committed, "")
-	}
-	if err := <-waiting; !errors.Is(err, errReported) {
+	if err := followError(t.Context(), n, client.FollowOptions{From: head + 2}); !errors.Is(err, client.ErrBeyondHead) {
 		t.Errorf("the loop without OnWait has ended with %v", err)
 	}
+	wg.Wait()
 }
 
 // One node that lags does not make a position wrong.

@@ -137,18 +137,16 @@ export class Network {
   ): Promise<History>;
   delegations(account: string | Key): Promise<Delegations>;
   /**
-   * Yields each committed record once and in order. Throws ResetError, or RejectedError if blocks are pruned. It waits
-   * for a position beyond the newest block. With after or onwait, and without a networkId, it throws RangeError if no
-   * responding node reaches the position within five seconds.
+   * Yields each committed record once and in order. Throws ResetError, or RejectedError if blocks are pruned. It throws
+   * RangeError if no responding node reaches the position within five seconds. It waits instead with a bookmark, or
+   * with a networkId on a network without reverts.
    */
   follow(
     options?: FollowOptions | Optional<FollowOptions>,
   ): AsyncGenerator<CommittedRecord & Bookmarked, void, undefined>;
   /** Returns a page of events, which can be short or empty. Its field next is the cursor of the next page. */
   events(query?: EventQuery | Optional<EventQuery>): Promise<EventPage>;
-  /**
-   * Is like follow for events, but can throw RangeError even without onwait.
-   */
+  /** Is like follow for events. */
   followEvents(
     options?: (FollowOptions & EventFilter) | Optional<FollowOptions & EventFilter>,
   ): AsyncGenerator<ChainEvent & Bookmarked, void, undefined>;

@@ -50,8 +50,7 @@ export async function* followTopic(chain, topic, options, signal) {
 
   // The caller has seen the blocks below the first one, and with an index also a part of that.
   const required = after && after.index >= 0 ? after.height : (filter.from ?? 1) - 1;
-  const checksPosition = onwait || after || topic === "events"; // programs of release 0.1.0 wait for any from
-  const waits = { required: checksPosition ? required : 0, isResumed: !!resumed, report: reportOnce(onwait) };
+  const waits = { required, isResumed: !!resumed, report: reportOnce(onwait) };
 
   for await (const frame of followBlocks(chain, topic, filter, waits, signal)) {
     const history = { networkId: chain.networkId, reverts: frame.reverts, hash: frame.hash };

@@ -62,18 +62,12 @@ function firstWait(network, method, options) {
 }
 
 describe("loops do not wait in silence", { concurrency: true }, () => {
-  test("follow without onwait outlasts the check of a position", async (t) => {
-    const loop = open(t).follow({ from: 5000, signal: AbortSignal.timeout(6500) });
-    assert.equal((await loop.next()).done, true);
-  });
-
   for (const method of ["follow", "followEvents"]) {
     test(`${method}: a position beyond the head is an error`, async (t) => {
       const network = open(t);
       const { height } = await network.call("status");
 
-      const onwait = method === "follow" ? () => {} : undefined;
-      const positions = [{ from: height + 2, onwait }, { after: { height: height + 1, index: 0 } }];
+      const positions = [{ from: height + 2 }, { after: { height: height + 1, index: 0 } }];
       await Promise.all(positions.map((position) => assert.rejects(network[method](position).next(), RangeError)));
     });
 
