@@ -18,7 +18,7 @@ type attachment struct {
 	results *json.Decoder
 }
 
-// attach reports false if posnet up is out of reach, or older than 0.7.0. For a suite, posnet up saves the network.
+// attach reports false if posnet up is out of reach. For a suite, posnet up saves the network.
 func (h commandHost) attach(log reporter, isSuite bool) (_ *attachment, isAttached bool) {
 	conn, err := new(net.Dialer).DialTCP(context.Background(), "tcp", netip.AddrPort{}, h.Address)
 	if err != nil {

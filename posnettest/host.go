@@ -24,16 +24,13 @@ type commandHost struct {
 	commands []string
 }
 
-// findHost returns a host without commands if the program is too old for them.
+// findHost reads the address and the token of a posnet up from the directory of its network.
 func findHost(info networkInfo) (commandHost, error) {
 	h := commandHost{commands: info.Commands}
 
 	text, err := os.ReadFile(filepath.Join(info.Dir, "control.json"))
 	if err == nil {
 		err = json.Unmarshal(text, &h)
-	}
-	if err != nil && len(h.commands) == 0 {
-		return commandHost{}, nil
 	}
 	return h, err
 }

@@ -143,7 +143,7 @@ func (n *nodes) checkAllowed(command string) error {
 
 	advice := "put faults into the PosTest, or remove the option Attach"
 	if slices.Contains([]string{"checkpoint", "revert", "set"}, command) {
-		advice = `run the tests with "posnet up -- COMMAND" of 0.6.0 or later, check CanRevert, or remove the option Attach`
+		advice = `run the tests with "posnet up -- COMMAND", check CanRevert, or remove the option Attach`
 	}
 	return fmt.Errorf("cannot run posnet %s, because the test has attached to the network of POSNET_URLS: %s", command, advice)
 }

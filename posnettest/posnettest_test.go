@@ -128,7 +128,6 @@ func TestFailures(t *testing.T) {
 	t.Parallel()
 
 	start := func(t testing.TB) *posnettest.Network { return posnettest.Start(t, posnettest.Manifest(solo)) }
-	old := posnettest.Program("testdata/old-posnet")
 	impatient := func(t testing.TB) *posnettest.Network {
 		return posnettest.Start(t, posnettest.Manifest(solo), posnettest.Timeout(time.Second))
 	}
@@ -148,10 +147,6 @@ func TestFailures(t *testing.T) {
 		"1000 words":               func(t testing.TB) { start(t).Fault("disconnect" + strings.Repeat(" x", 10_001)) },
 		"100000 bytes":             func(t testing.TB) { start(t).Set(strings.Repeat("x", 2<<20)) },
 		"limit for an argument":    func(t testing.TB) { posnettest.Start(t, posnettest.Spec(strings.Repeat("x", 2<<20))) },
-		"too old for init":         func(t testing.TB) { posnettest.Start(t, old, posnettest.Sample("dev")) },
-		"too old for mine":         func(t testing.TB) { posnettest.Start(t, old).Mine(1) },
-		"too old for set":          func(t testing.TB) { posnettest.Start(t, old).Set("{}") },
-		"too old for checkpoint":   func(t testing.TB) { posnettest.Start(t, old).Checkpoint() },
 		"payot":                    func(t testing.TB) { start(t).WaitEvent(posnettest.Event{Kind: "payot"}) },
 		"block 1 did not come":     func(t testing.TB) { impatient(t).WaitHeight(1) },
 		"an idle chain needs Mine": func(t testing.TB) { impatient(t).WaitEvent(posnettest.Event{Kind: "join"}) },

@@ -47,7 +47,7 @@ export class CommandHost {
 
   /**
    * Tells posnet up that this process uses its network, until detach or the end of the process. For a suite, it saves
-   * the network. That has no effect if posnet up is out of reach, or older than 0.7.0.
+   * the network. That has no effect if posnet up is out of reach.
    * @param {boolean} isSuite
    */
   async attach(isSuite) {

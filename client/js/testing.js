@@ -38,7 +38,7 @@ class TestNetwork {
     this.#guard = new CallGuard(fixture.flows);
 
     this.urls = info.nodes.map((node) => node.url);
-    this.validators = info.nodes.map((node) => node.name).filter(Boolean); // an older posnet test passes no names
+    this.validators = info.nodes.map((node) => node.name).filter(Boolean); // POSNET_URLS can come without names
     this.client = this.#connect();
     fixture.noteNetwork(this.urls);
   }
@@ -346,7 +346,7 @@ class TestNetwork {
     if (this.#allows(command)) return;
 
     const advice = ["checkpoint", "revert", "set"].includes(command)
-      ? 'run the tests with "posnet up -- COMMAND" of 0.6.0 or later, check canRevert, or omit attach'
+      ? 'run the tests with "posnet up -- COMMAND", check canRevert, or omit attach'
       : "omit attach";
     throw new Error(`${command} needs the test's own network, but this one is from POSNET_URLS: ${advice}`);
   }

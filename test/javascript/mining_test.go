@@ -138,14 +138,6 @@ func TestLeftoversOfATestStayOffTheChain(t *testing.T) {
 	nodeTest.expectPassed(t, mustRun(t, newRunnerDirectory(t), nil, nodeTest.command("leftovers.test.js")...), 25)
 }
 
-func TestOlderProgram(t *testing.T) {
-	t.Parallel()
-
-	program, err := filepath.Abs("../../posnettest/testdata/old-posnet")
-	check(t, err)
-	nodeTest.expectPassed(t, mustRun(t, newRunnerDirectory(t), []string{"PROGRAM=" + program}, nodeTest.command("older.test.js")...), 1)
-}
-
 func TestSecrets(t *testing.T) {
 	suitetest.FullOnly(t, "the npm package with many tools and networks")
 	t.Parallel()

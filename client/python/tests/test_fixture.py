@@ -2,7 +2,6 @@ import os
 import subprocess
 import sys
 import time
-from pathlib import Path
 
 import pytest
 
@@ -62,14 +61,6 @@ def test_arguments(start_network):
         with pytest.raises(TypeError) as raised:
             getattr(network, name)(["ab" * 32])  # could be a private key
         assert "abab" not in str(raised.value)
-
-
-def test_older_program(start_network):
-    network = start_network(program=Path(__file__).parents[3] / "posnettest/testdata/old-posnet")
-
-    for name, argument in {"mine": 1, "set": {}, "checkpoint": None, "revert": "seed"}.items():
-        with pytest.raises(PosnetError, match=f"too old for {name}"):
-            getattr(network, name)(argument)
 
 
 def test_waits_do_not_mine(solo):

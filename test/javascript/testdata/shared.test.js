@@ -47,19 +47,9 @@ describe("a network that no hook closes", { skip: Boolean(process.env.POSNET_URL
     await assert.rejects(network.revert(saved));
   });
 
-  test("checkpoint works as a callback, as in 0.5.0", async (t) => {
-    const warn = t.mock.method(console, "warn", () => {});
-    const saved = await network.mine().then(network.checkpoint.bind(network));
-    assert.equal(warn.mock.callCount(), 1);
-
-    await network.mine(3);
-    await network.revert(saved);
-    assert.equal(await network.mine(), saved.height + 1);
-  });
-
   test("an error names a wrong argument, or its limit", async () => {
     for (const method of ["fault", "set", "stop", "start", "checkpoint", "revert", "deleteCheckpoint"]) {
-      if (method !== "checkpoint") await assert.rejects(network[method](5), /is the number 5/);
+      await assert.rejects(network[method](5), /is the number 5/);
       await assert.rejects(network[method]("x ".repeat(2 ** 20)), /^.{0,200}limit.{0,200}$/);
     }
     for (const name of ["sample", "spec", "manifest", "files", "program"]) {

@@ -78,7 +78,7 @@ class CommandHost:
         return description
 
     def attach(self, *, is_suite: bool) -> Presence:
-        """For a suite, posnet up saves the network. It has no effect if that is out of reach, or older than 0.7.0."""
+        """For a suite, posnet up saves the network. It has no effect if that is out of reach."""
         query = urlencode({"process": os.getpid(), "suite": json.dumps(is_suite)})
 
         with ExitStack() as cleanup, suppress(OSError, ValueError):

@@ -364,7 +364,7 @@ class Network:
 def _explain_no_revert() -> str:
     if "POSNET_TEST_DIR" in os.environ:
         return "posnet test checks one continuous chain: skip this test unless can_revert is true"
-    return 'run the tests with "posnet up -- COMMAND" of 0.6.0 or later, or skip this test unless can_revert is true'
+    return 'run the tests with "posnet up -- COMMAND", or skip this test unless can_revert is true'
 
 
 def _check_path(name: str, value: str | Path) -> str:
