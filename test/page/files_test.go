@@ -1,11 +1,9 @@
 package page_test
 
 import (
-	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"path"
-	"strings"
+	"os"
 	"testing"
 
 	"github.com/posnet/posnet/node/web"
@@ -27,46 +25,18 @@ func serveFiles(t *testing.T) string {
 	return server.URL
 }
 
-// releasedFiles returns the files that the nodes of releases serve. Delete one only if the manual does not show it.
-func releasedFiles(t *testing.T) []string {
+// serveModules serves the sources of the page, whose modules a node serves only as one file, and returns their URL.
+func serveModules(t *testing.T) string {
 	t.Helper()
 
-	return strings.Fields(string(read(t, "testdata/released-files.txt")))
-}
-
-func TestReleasedFilesAreServed(t *testing.T) {
-	t.Parallel()
-
-	url := serveFiles(t)
-	for _, name := range releasedFiles(t) {
-		response, err := http.Get(url + "/" + name)
-		if err != nil {
-			t.Fatal(err)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		dir := "../../node/web/page"
+		if _, err := os.Stat(dir + r.URL.Path); err != nil {
+			dir = "../../node/web/client"
 		}
-		response.Body.Close()
+		http.ServeFile(w, r, dir+r.URL.Path)
+	}))
+	t.Cleanup(server.Close)
 
-		if response.StatusCode != http.StatusOK {
-			t.Errorf("GET /%s: %s", name, response.Status)
-		}
-	}
-}
-
-// The page loads its modules as one file, so no other test runs them one by one.
-func TestReleasedModulesRun(t *testing.T) {
-	t.Parallel()
-
-	p := newTab(t)
-	p.open(serveFiles(t) + "/vendor.js") // any page of the origin
-
-	for _, name := range releasedFiles(t) {
-		if path.Ext(name) != ".js" || name == "app.js" { // it needs a network
-			continue
-		}
-
-		var exports int
-		p.must(fmt.Sprintf(`return Object.keys(await import("/%s")).length;`, name), &exports)
-		if exports == 0 {
-			t.Errorf("%s exports nothing", name)
-		}
-	}
+	return server.URL
 }

@@ -124,7 +124,7 @@ func TestTallyOutlastsTheNode(t *testing.T) {
 	t.Parallel()
 
 	p := newTab(t)
-	p.open(serveFiles(t) + "/vendor.js") // any page of the origin
+	p.open(serveModules(t) + "/vendor.js") // any page of the origin
 
 	var got string
 	p.must(`
@@ -147,7 +147,7 @@ func TestShortVisitsDoNotStopTheTally(t *testing.T) {
 	t.Parallel()
 
 	p := newTab(t)
-	p.open(serveFiles(t) + "/vendor.js") // any page of the origin
+	p.open(serveModules(t) + "/vendor.js") // any page of the origin
 
 	var isKept struct{ AfterVisits, AfterClass bool }
 	p.must(`

@@ -2,6 +2,7 @@ import { useState } from "./vendor.js";
 import { Connect, useFunds } from "./connect.js";
 import { milliseconds } from "./faults.js";
 import { Feed } from "./feed.js";
+import { ClassResult } from "./guestwins.js";
 import { Invitation, useInvitation } from "./invitation.js";
 import { head, isHalted, lastBlockAt, now, pool, rate, since, staking, stale, status } from "./live.js";
 import { MakeBlocks, planBlocks } from "./makeblocks.js";
@@ -16,7 +17,7 @@ import { duration, number, t } from "./text.js";
 import { incidents } from "./timeline.js";
 import { Card, html } from "./ui.js";
 import { ResizeButton, Welcome } from "./welcome.js";
-import { GuestWins, Winners } from "./winners.js";
+import { Winners } from "./winners.js";
 
 /** The names of more guests take the room of the latest records. */
 const fewGuests = 8;
@@ -76,7 +77,7 @@ function Board({ invitation: { data: access, link, isLoading }, invitationCard }
     <div class=${isStart ? "board starting" : "board"}>
       <div>
         ${isStart && html`<${Start} plan=${plan} inCluster=${inCluster} isLoading=${!funds || isLoading} />`}
-        ${hasChart ? html`<${GuestWins} /><${StakeShares} />` : html`<${Winners} />`}
+        ${hasChart ? html`<${ClassResult} /><${StakeShares} />` : html`<${Winners} />`}
         ${guests <= fewGuests && html`<${LatestRecords} count=${hasChart ? 2 : 6} />`}
       </div>
       <div class="middle ${isRuleCentral ? ruleStyle : "with-winners"}">
