@@ -3,7 +3,6 @@ package javascript_test
 import (
 	"encoding/json"
 	"fmt"
-	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -34,7 +33,6 @@ func TestShop(t *testing.T) {
 		expectPayments(t, mustRun(t, dir, env, "node", "dist/check.js", "0"))
 	})
 	t.Run("manual", func(t *testing.T) { testShopTranscript(t, dir) })
-	t.Run("released fields", func(t *testing.T) { testShopServesReleasedFields(t, dir) })
 	t.Run("faults", func(t *testing.T) { testShopUnderFaults(t, dir) })
 	t.Run("defects", func(t *testing.T) { testDefectiveShops(t, filepath.Join(dir, "dist")) })
 	t.Run("refusals", func(t *testing.T) { testShopRefusesToStart(t, dir) })
@@ -87,33 +85,6 @@ func testShopTranscript(t *testing.T, dir string) {
 			}
 			return nil
 		})
-	}
-}
-
-// testShopServesReleasedFields reads the books as a program for 0.5.0 does.
-func testShopServesReleasedFields(t *testing.T, dir string) {
-	check(t, installProgram())
-
-	network := posnettest.Start(t, posnettest.Spec("builder: {when: manual}"))
-	network.Revert(network.Checkpoint())
-	network.Mine(3)
-
-	response, err := http.Get("http://" + startShop(t, dir, network.URLs[0]) + "/books")
-	check(t, err)
-	defer response.Body.Close()
-
-	type position struct{ Height, Index int }
-	type books struct {
-		NetworkID string
-		Reverts   int
-		Position  position
-	}
-	var got books
-	check(t, json.NewDecoder(response.Body).Decode(&got))
-
-	want := books{NetworkID: network.Client.ID().String(), Reverts: 1, Position: position{Height: 4, Index: -1}}
-	if got != want {
-		t.Errorf("the books have %+v, want %+v", got, want)
 	}
 }
 

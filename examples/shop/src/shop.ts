@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { Network, accountOf, isPublicKey, parseAccount } from "posnet-client";
 import { type Books, type Order, addOrder, book, findOrder } from "./books.js";
-import { load, olderFields, save } from "./storage.js";
+import { load, save } from "./storage.js";
 
 /** The length of a reference. */
 const minDataBytes = 18;
@@ -59,7 +59,7 @@ function respond(books: Books, method = "", target = ""): [status: number, body:
     return order ? [200, show(order)] : [404, { error: "no order has this reference" }];
   }
 
-  if (method === "GET" && path === "/books") return [200, { ...books, ...olderFields(books) }];
+  if (method === "GET" && path === "/books") return [200, books];
   return [404, { error: "use POST /orders?price=N, GET /orders/REFERENCE or GET /books" }];
 }
 

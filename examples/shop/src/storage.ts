@@ -28,14 +28,6 @@ function upgrade({ networkId, reverts = 0, position, ...books }: Books & OlderFi
   return { ...books, bookmark: `records:${height}:${index + 1}:${reverts}:${networkId}`, height: height - 1 };
 }
 
-/** The reverse of upgrade, for programs that read these fields from GET /books. */
-export function olderFields({ bookmark }: Books): OlderFields {
-  const [, height, nextIndex, reverts, networkId] = bookmark.split(":");
-  const position = { height: Number(height), index: Number(nextIndex) - 1 };
-
-  return { networkId, position, ...(Number(reverts) > 0 && { reverts: Number(reverts) }) };
-}
-
 /** Replaces the file atomically. It is synchronous, so no request sees a payment that is not on disk. */
 export function save(file: string, books: Books): void {
   writeFileSync(`${file}.new`, JSON.stringify(books, null, 2), { flush: true });
