@@ -22,7 +22,7 @@ type bookmark struct {
 	height uint64
 	index  uint32
 
-	// hash is the shortHash of the last block that was read. It is empty if a client or a node up to release 0.6.0 was involved.
+	// hash is the shortHash of the last block that was read. It is empty in a bookmark that release 0.6.0 has stored.
 	hash string
 }
 

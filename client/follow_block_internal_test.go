@@ -30,7 +30,7 @@ func TestOnlyCertaintyPutsABookmarkBeyondTheChain(t *testing.T) {
 		"under a fault":             {func(s *message.Status) { s.Faults = &message.FaultStatus{} }, false, false},
 		"revert to a lower height":  {revertTo(6), true, true},
 		"revert to the same height": {revertTo(7), false, true},
-		"revert by release 0.5.0":   {func(s *message.Status) { s.Reverts = 2 }, true, true},
+		"revert stored by 0.5.0":    {func(s *message.Status) { s.Reverts = 2 }, true, true},
 	} {
 		s := message.Status{Height: 5, Reverts: 1, Ready: true, Peers: 3, OnlineStake: 4, TotalStake: 4}
 		c.change(&s)

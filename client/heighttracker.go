@@ -47,8 +47,8 @@ func (h *HeightTracker) observeAfter(reverts uint32, height uint64) {
 	}
 }
 
-// observeReverts takes in the number that a node reports, and returns the greatest one so far. A lower one means nothing:
-// nodes of earlier releases report none, although they go back with the others.
+// observeReverts takes in the number that a node reports, and returns the greatest one so far. A lower one does
+// not undo a revert that another response has shown.
 func (h *HeightTracker) observeReverts(reported uint32) uint32 {
 	h.mu.Lock()
 	defer h.mu.Unlock()

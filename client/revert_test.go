@@ -112,7 +112,7 @@ func TestResolveResendsOnlyPaymentsOfNewHistory(t *testing.T) {
 	r.revert(t)
 	current := submitPayment(t, n, 1)
 
-	// The node loses its pool, and returns with an earlier release, which reports no reverts.
+	// The node loses its pool, and reports no reverts when it returns.
 	r.node.Stop()
 	r.setEdit(unchanged)
 	r.node.Start()

@@ -162,10 +162,10 @@ func resumeAfterPrunedBlock(f *fixture) {
 	f.expectFailure(blockIsGone, resuming("records", withOtherHash(end)))
 }
 
-// frameHash matches the field of a frame that nodes up to 0.6.0 lack.
+// frameHash matches the hash of a frame's block.
 var frameHash = regexp.MustCompile(`,"hash":"[0-9a-f]*"}}`)
 
-// Such a node can check a hash, but its bookmarks have none.
+// A frame without a hash yields a bookmark without one, which never reports a block as gone by mistake.
 func resumeOnNodeWithoutHashes(f *fixture) {
 	f.open(f.address())
 	f.expect(committed, f.transfer(1).times(2))

@@ -104,7 +104,7 @@ def test_an_event_shows_the_fields_of_its_kind():
     assert repr(event).endswith(
         "index=0, kind='slash', reason='doubleSign', validator='dave', account='', amount=900, loss=5)"
     )
-    assert event == Event(3, 0, "slash", "doubleSign", "dave", "", 900, {})  # as a test for 0.3.0 writes it
+    assert event == Event(3, 0, "slash", "doubleSign", "dave", "", 900, {})  # without the details
 
 
 def test_equal_keys():

@@ -30,7 +30,7 @@ class Bookmark(NamedTuple):
     position: tuple[int, int]
     reverts: int
     network_id: str
-    hash: str = ""  # of the last block; empty if a client or a node up to release 0.6.0 was involved
+    hash: str = ""  # of the last block; empty in a bookmark that release 0.6.0 has stored
 
     def __str__(self) -> str:
         height, index = self.position

@@ -1,7 +1,7 @@
 """The results of the client. Each has the node's whole JSON in `raw`, which docs/api.md explains.
 
-The fields after `raw` came after release 0.3.0. They have defaults and are not compared, so that a result which a
-test constructs without them still equals the real one.
+The fields after `raw` are details. They have defaults and are not compared, so that a result which a test
+constructs without them still equals the real one.
 """
 
 from __future__ import annotations
@@ -14,7 +14,7 @@ JSON = dict[str, Any]
 T = TypeVar("T")
 
 
-def _added(default: T, *, is_shown: bool = True) -> T:
+def _detail(default: T, *, is_shown: bool = True) -> T:
     return field(default=default, compare=False, repr=is_shown)
 
 
@@ -49,25 +49,25 @@ class Record(_Bookmarked):
     data: bytes
     raw: JSON = field(repr=False, compare=False)
 
-    time: str = _added("")  # of the block, in the format of RFC 3339
-    t: str = _added("", is_shown=False)  # the sender's time, in seconds since 1970
-    nonce: int | None = _added(None)  # None in an unsigned record, such as a mint
-    signature: str = _added("", is_shown=False)
+    time: str = _detail("")  # of the block, in the format of RFC 3339
+    t: str = _detail("", is_shown=False)  # the sender's time, in seconds since 1970
+    nonce: int | None = _detail(None)  # None in an unsigned record, such as a mint
+    signature: str = _detail("", is_shown=False)
 
-    validator_key: str = _added("")
-    all: bool = _added(False)  # undelegate: the whole delegation leaves, and `amount` is 0
+    validator_key: str = _detail("")
+    all: bool = _detail(False)  # undelegate: the whole delegation leaves, and `amount` is 0
 
     # Readings, and the entries of guests
-    bpm: int = _added(0)
-    session: str = _added("")
-    balance: int = _added(0)
+    bpm: int = _detail(0)
+    session: str = _detail("")
+    balance: int = _detail(0)
 
     # Stake records
-    name: str = _added("")
-    vrf_key: str = _added("", is_shown=False)
-    stake: int = _added(0)
-    commission_percent: int = _added(0)
-    maintenance: bool = _added(False)
+    name: str = _detail("")
+    vrf_key: str = _detail("", is_shown=False)
+    stake: int = _detail(0)
+    commission_percent: int = _detail(0)
+    maintenance: bool = _detail(False)
 
     double_sign: JSON | None = field(default=None, compare=False, repr=False)  # evidence
 
@@ -86,11 +86,11 @@ class Block(_Bookmarked):
     records: list[Record]
     raw: JSON = field(repr=False, compare=False)
 
-    round: int = _added(0)
-    bpm: int = _added(0)  # the winner's reading
-    guest: bool = _added(False)  # a guest has won, and `winner` names its host
-    winner_key: str = _added("", is_shown=False)  # of the validator, or the session of the guest
-    proposer_key: str = _added("", is_shown=False)  # of the validator, or of the guest's host
+    round: int = _detail(0)
+    bpm: int = _detail(0)  # the winner's reading
+    guest: bool = _detail(False)  # a guest has won, and `winner` names its host
+    winner_key: str = _detail("", is_shown=False)  # of the validator, or the session of the guest
+    proposer_key: str = _detail("", is_shown=False)  # of the validator, or of the guest's host
 
     __repr__ = _describe
 
@@ -122,13 +122,13 @@ class Event(_Bookmarked):
     amount: int
     raw: JSON = field(repr=False, compare=False)
 
-    loss: int = _added(0)
-    percent: int = _added(0)  # the penalty of a slash, or a commission
-    due: int = _added(0)  # the first height of new weights, or for a return from jail
-    offense: int = _added(0)  # the height of a double signing
-    weights: tuple[WeightChange, ...] = _added(())
-    time: str = _added("")  # of the block, in the format of RFC 3339
-    validator_key: str = _added("", is_shown=False)
+    loss: int = _detail(0)
+    percent: int = _detail(0)  # the penalty of a slash, or a commission
+    due: int = _detail(0)  # the first height of new weights, or for a return from jail
+    offense: int = _detail(0)  # the height of a double signing
+    weights: tuple[WeightChange, ...] = _detail(())
+    time: str = _detail("")  # of the block, in the format of RFC 3339
+    validator_key: str = _detail("", is_shown=False)
 
     __repr__ = _describe
 
@@ -151,11 +151,11 @@ class Delegation:
     unbonding: int
     raw: JSON = field(repr=False, compare=False)
 
-    exiting: int = _added(0)  # the part of `tokens` that starts to unbond when the epoch ends
-    unbondings: tuple[Unbonding, ...] = _added(())  # the parts of `unbonding`
-    state: str = _added("")  # of the validator
-    shares: int = _added(0, is_shown=False)  # of the validator's pool
-    validator_key: str = _added("", is_shown=False)
+    exiting: int = _detail(0)  # the part of `tokens` that starts to unbond when the epoch ends
+    unbondings: tuple[Unbonding, ...] = _detail(())  # the parts of `unbonding`
+    state: str = _detail("")  # of the validator
+    shares: int = _detail(0, is_shown=False)  # of the validator's pool
+    validator_key: str = _detail("", is_shown=False)
 
     __repr__ = _describe
 
