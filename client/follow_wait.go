@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/nodeaccess/failover"
+	"github.com/posnet/posnet/internal/nodeaccess/transport"
 	"github.com/posnet/posnet/internal/protocol/nodestatus"
 )
 
@@ -47,7 +48,7 @@ func (w *waitReporter) report(cause error, details string) {
 	w.reported = append(w.reported, cause)
 
 	if details != "" {
-		cause = fmt.Errorf("%w: %s", cause, sanitizeText(details))
+		cause = fmt.Errorf("%w: %s", cause, transport.SanitizeText(details))
 	}
 	w.onWait(cause)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/posnet/posnet/internal/nodeaccess/failover"
 	"github.com/posnet/posnet/internal/nodeaccess/nodeurl"
+	"github.com/posnet/posnet/internal/nodeaccess/transport"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -105,7 +106,7 @@ func explainDialError(err error) error {
 func checkURLs(urls []string) error {
 	for _, url := range urls {
 		if _, err := nodeurl.Parse(url); err != nil {
-			return fmt.Errorf("invalid URL %.200q: %w", nodeurl.Redact(url), sanitizedError{err})
+			return fmt.Errorf("invalid URL %.200q: %w", nodeurl.Redact(url), transport.SanitizeError(err))
 		}
 	}
 

@@ -8,11 +8,10 @@ import (
 	"io"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/gorilla/websocket"
 
-	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/nodeaccess/transport"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -64,21 +63,9 @@ func (l *Limits) read(text *bytes.Buffer, r io.Reader) error {
 func connectionError(err error) error {
 	var closed *websocket.CloseError
 	if errors.As(err, &closed) && closed.Text != "" {
-		return fmt.Errorf("the node closed the connection: %s", sanitizeText(closed.Text))
+		return fmt.Errorf("the node closed the connection: %s", transport.SanitizeText(closed.Text))
 	}
 	return fmt.Errorf("connection to the node lost: %w", err)
-}
-
-// sanitizeText returns text from a node for an error. The node may be untrusted, and its text
-// could control the terminal.
-func sanitizeText(text string) string { return printable.Line(text, 900) }
-
-// errorMessage returns the message of an error response, or a default.
-func errorMessage(a *message.Response) string {
-	if text := sanitizeText(a.Error); strings.TrimSpace(text) != "" {
-		return text
-	}
-	return fmt.Sprintf("the node responded with status %d without a message", a.Status)
 }
 
 // receive passes an event to the subscription, or a response to its request.
@@ -86,7 +73,7 @@ func (c *Client) receive(text []byte) error {
 	if bytes.HasPrefix(text, []byte(eventPrefix)) {
 		e, err := decodeEvent(text)
 		if err != nil {
-			return fmt.Errorf("the node sent an invalid event: %s", sanitizeText(err.Error()))
+			return fmt.Errorf("the node sent an invalid event: %s", transport.SanitizeText(err.Error()))
 		}
 		if !hasContent(&e) {
 			return fmt.Errorf("the node sent an invalid event: topic %.64q without its content", e.Topic)
@@ -95,17 +82,17 @@ func (c *Client) receive(text []byte) error {
 	}
 	var a message.Response
 	if err := json.Unmarshal(text, &a); err != nil {
-		return fmt.Errorf("the node sent an invalid response: %s", sanitizeText(err.Error()))
+		return fmt.Errorf("the node sent an invalid response: %s", transport.SanitizeText(err.Error()))
 	}
 	if a.Topic != "" {
 		return errors.New("the node sent an invalid event: topic is not the first field")
 	}
 	onResponse := c.takeRequest(&a)
 	if onResponse == nil {
-		return fmt.Errorf("the node sent an unexpected response: id %.64q, status %d, %s", a.ID, a.Status, sanitizeText(a.Error))
+		return fmt.Errorf("the node sent an unexpected response: id %.64q, status %d, %s", a.ID, a.Status, transport.SanitizeText(a.Error))
 	}
 	if a.Status >= message.StatusBadRequest {
-		onResponse(nil, responseError(&a))
+		onResponse(nil, transport.ResponseError(&a))
 	} else {
 		onResponse(&a, nil)
 	}

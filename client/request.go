@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strconv"
 
+	"github.com/posnet/posnet/internal/nodeaccess/transport"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -32,7 +33,7 @@ func (c *Client) Do(ctx context.Context, op message.Op, args, into any) error {
 			return r.err
 		}
 		if err := json.Unmarshal(r.response.Response, into); err != nil {
-			return fmt.Errorf("the node sent an invalid response to %q: %s", op, sanitizeText(err.Error()))
+			return fmt.Errorf("the node sent an invalid response to %q: %s", op, transport.SanitizeText(err.Error()))
 		}
 		return nil
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/posnet/posnet/internal/nodeaccess/transport"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -60,7 +61,7 @@ func findValidator(staking message.Staking, nameOrKey string) (message.StakingVa
 
 	if found.Key.IsZero() {
 		return found, fmt.Errorf("there is no validator %.80q: the network has %s",
-			nameOrKey, sanitizeText(strings.Join(names, ", ")))
+			nameOrKey, transport.SanitizeText(strings.Join(names, ", ")))
 	}
 	return found, nil
 }

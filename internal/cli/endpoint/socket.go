@@ -5,12 +5,14 @@ import (
 	"context"
 	"time"
 
-	"github.com/posnet/posnet/client"
+	"github.com/gorilla/websocket"
+
+	"github.com/posnet/posnet/internal/nodeaccess/transport"
 )
 
 // Socket is a websocket to a server that need not be a node. It adds no id to a request, and parses no response.
 type Socket struct {
-	frames  *client.Frames //nolint:staticcheck // its successors work only with nodes
+	ws      *websocket.Conn
 	timeout time.Duration
 }
 
@@ -19,11 +21,11 @@ func DialSocket(ctx context.Context, url string, timeout time.Duration) (*Socket
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
-	frames, err := client.DialFrames(ctx, url) //nolint:staticcheck // its successors work only with nodes
+	ws, err := transport.Dial(ctx, url, websocket.Dialer{})
 	if err != nil {
 		return nil, err
 	}
-	return &Socket{frames: frames, timeout: timeout}, nil
+	return &Socket{ws: ws, timeout: timeout}, nil
 }
 
 // RoundTrip sends a request and returns the next message. After the timeout, the error is context.DeadlineExceeded.
@@ -33,12 +35,11 @@ func (s *Socket) RoundTrip(ctx context.Context, request string) ([]byte, error) 
 	defer cancel()
 	defer context.AfterFunc(ctx, s.Close)()
 
-	frameTimeout := s.timeout + time.Minute // ctx ends first
-	if err := s.frames.Send([]byte(request), frameTimeout); err != nil {
+	if err := s.write(request, time.Time{}); err != nil { // without a deadline, because ctx closes the socket
 		return nil, cmp.Or(ctx.Err(), err)
 	}
 
-	response, err := s.frames.Next(frameTimeout)
+	response, err := s.Receive()
 	if err != nil {
 		return nil, cmp.Or(ctx.Err(), err)
 	}
@@ -46,16 +47,34 @@ func (s *Socket) RoundTrip(ctx context.Context, request string) ([]byte, error) 
 }
 
 // Send sends a message without waiting for a response.
-func (s *Socket) Send(message string) error { return s.frames.Send([]byte(message), s.timeout) }
+func (s *Socket) Send(message string) error { return s.write(message, time.Now().Add(s.timeout)) }
+
+func (s *Socket) write(message string, deadline time.Time) error {
+	_ = s.ws.SetWriteDeadline(deadline) // an error also fails the write
+
+	if err := s.ws.WriteMessage(websocket.TextMessage, []byte(message)); err != nil {
+		return transport.SanitizeError(err)
+	}
+	return nil
+}
 
 // Receive waits for the next message until the socket is closed.
 func (s *Socket) Receive() ([]byte, error) {
-	const never = 100 * 365 * 24 * time.Hour
-
-	return s.frames.Next(never)
+	_, message, err := s.ws.ReadMessage()
+	if err != nil {
+		return nil, transport.SanitizeError(err)
+	}
+	return message, nil
 }
 
-// Close ends the connection.
+// closeFrameTimeout is how long a server that does not read can delay Close.
+const closeFrameTimeout = time.Second
+
+// Close ends the connection. Pending calls fail.
 func (s *Socket) Close() {
-	_ = s.frames.Close() // nothing is buffered
+	// Many servers log an error without this frame. A connection that cannot send it is broken anyway.
+	frame := websocket.FormatCloseMessage(websocket.CloseNormalClosure, "")
+	_ = s.ws.WriteControl(websocket.CloseMessage, frame, time.Now().Add(closeFrameTimeout))
+
+	_ = s.ws.Close() // nothing is buffered
 }

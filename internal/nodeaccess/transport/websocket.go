@@ -1,12 +1,12 @@
-package client
+// Package transport reaches a node, or a server in its place, over a websocket or HTTP. It handles credentials and
+// proxies, and explains the responses of gateways. Its errors are safe to print, although the server is not trusted.
+package transport
 
 import (
 	"cmp"
 	"context"
 	"encoding/base64"
-	"encoding/json"
 	"fmt"
-	"io"
 	"net"
 	"net/http"
 	"net/url"
@@ -22,14 +22,14 @@ import (
 // handshakeTimeout limits connecting, including the websocket handshake.
 const handshakeTimeout = 10 * time.Second
 
-// userAgent lets a node adapt to what this release can decode. With the default of Go, blocks would lack a field.
+// userAgent replaces the default of Go, for which a node of the last release omits a field of blocks.
 const userAgent = "posnet/" + release.Version
 
-// dial connects to a node.
-func dial(ctx context.Context, address string, d websocket.Dialer) (*websocket.Conn, error) {
+// Dial opens a websocket. address is "HOST:PORT", or the URL of a node's web page or websocket.
+func Dial(ctx context.Context, address string, d websocket.Dialer) (*websocket.Conn, error) {
 	target, err := nodeurl.Parse(address)
 	if err != nil {
-		return nil, fmt.Errorf("connect to %s: %w", sanitizeText(nodeurl.Redact(address)), sanitizedError{err})
+		return nil, fmt.Errorf("connect to %s: %w", SanitizeText(nodeurl.Redact(address)), sanitizedError{err})
 	}
 	proxy, err := nodeurl.Proxy(nodeurl.HTTP(target, ""))
 	if err != nil {
@@ -132,52 +132,3 @@ func (o *handshakeLimitConn) Read(b []byte) (int, error) {
 	o.remaining -= n
 	return n, err
 }
-
-func readErrorBody(response *http.Response) []byte {
-	body, _ := io.ReadAll(io.LimitReader(response.Body, maxHandshakeBytes)) // without it, the status is reported
-	return body
-}
-
-// nodeError returns the *Error in the body of an HTTP response, or nil if it does not come from a node.
-func nodeError(body []byte) error {
-	var reply message.Response
-	if json.Unmarshal(body, &reply) != nil || reply.Status == 0 {
-		return nil
-	}
-	if reply.Error != "" && reply.Response == nil { // some gateways also report "status" and "error"
-		return nil
-	}
-
-	return responseError(&reply)
-}
-
-// statusError describes the response of a gateway, a proxy or another server that is not a node. It does
-// not quote the body, which can repeat credentials.
-func statusError(response *http.Response) error {
-	code := response.StatusCode
-	location := response.Header.Get("Location")
-
-	hint := "not a posnet node: check the port and the path"
-	switch {
-	case code == http.StatusUnauthorized:
-		hint = "a gateway requires valid credentials, as in https://USER:PASSWORD@HOST"
-	case code == http.StatusProxyAuthRequired:
-		hint = "the proxy requires valid credentials in HTTP_PROXY or HTTPS_PROXY"
-	case code == http.StatusForbidden || code == http.StatusTooManyRequests:
-		hint = "a gateway or proxy refused the request"
-	case code >= http.StatusInternalServerError:
-		hint = "a gateway or proxy responded instead of the node"
-	case location != "":
-		hint = "the redirect to " + sanitizeText(nodeurl.Redact(location)) + " is not followed"
-	}
-
-	return fmt.Errorf("HTTP status %d %s: %s", code, http.StatusText(code), hint)
-}
-
-// sanitizedError sanitizes an error that may contain text from the server.
-type sanitizedError struct{ error }
-
-func (t sanitizedError) Error() string { return sanitizeText(t.error.Error()) }
-
-// Unwrap returns the original error.
-func (t sanitizedError) Unwrap() error { return t.error }
