@@ -82,7 +82,7 @@ func TestStalePathOfEachListIsFound(t *testing.T) {
 		`rules: [{in: [node], deny: node/moved}]`: 1,
 		`rules: [{in: [node$ docs]}]`:             2, // these directories are no packages
 	} {
-		tree := fstest.MapFS{policyFile: {Data: []byte(policy)}, "node/pool/a.go": {}, "docs/a.md": {}}
+		tree := fstest.MapFS{policyFile: {Data: []byte(policy)}, "node/pool/a.go": {}, "docs/a.txt": {}}
 
 		if findings, err := findStalePaths(tree); err != nil || len(findings) != want {
 			t.Errorf("%s: got %q and %v, want %d findings", policy, findings, err, want)
