@@ -38,7 +38,7 @@ func TestValidatorReportsTakenPort(t *testing.T) {
 		setListenAddresses(t, state.NodeFiles(dir).Config, listen)
 
 		var start validator.StartError
-		err := validator.Run(ctx, dir, logs.NewStderrWriter(io.Discard, "a", func(logs.Warning) {}), func(int) {})
+		err := new(validator.Runner).Run(ctx, dir, logs.NewStderrWriter(io.Discard, "a", func(logs.Warning) {}), func(int) {})
 		if !errors.As(err, &start) || !start.IsPortTaken() {
 			t.Fatalf("%s: got %v, want a taken port", port, err)
 		}

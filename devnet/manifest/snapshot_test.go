@@ -26,13 +26,13 @@ func TestSnapshotFiles(t *testing.T) {
 		return path
 	}
 	text := string(EncodeSnapshot("monday", s))
-	saved, network := write("backup.yaml", text), write("network.yaml", "kind: PosNetwork\n")
-	found, others, err := LoadSnapshots([]string{network, saved, "-"})
-	if err != nil || !reflect.DeepEqual(found["monday"], s) || len(found) != 1 || !reflect.DeepEqual(others, []string{network, "-"}) {
-		t.Errorf("got %v, %v, %v", found, others, err)
+	found, err := LoadSnapshot(write("backup.yaml", text))
+	if err != nil || !reflect.DeepEqual(found, s) {
+		t.Errorf("got %v, %v", found, err)
 	}
+
 	edited := write("edited.yaml", strings.Replace(text, `"balance":5`, `"balance":9`, 1))
-	if _, _, err := LoadSnapshots([]string{edited}); err == nil || !strings.Contains(err.Error(), "checksum") || !strings.Contains(err.Error(), edited) {
+	if _, err := LoadSnapshot(edited); err == nil || !strings.Contains(err.Error(), "checksum") || !strings.Contains(err.Error(), edited) {
 		t.Errorf("an edited file: %v", err)
 	}
 }

@@ -45,7 +45,7 @@ func TestChildExitsWithoutParent(t *testing.T) {
 func TestNodeWithoutFilesFailsItsStart(t *testing.T) {
 	stderr := logs.NewStderrWriter(io.Discard, "a", func(logs.Warning) {})
 
-	if err := Run(t.Context(), t.TempDir(), stderr, func(int) {}); kindOf(err) != "start error" {
+	if err := new(Runner).Run(t.Context(), t.TempDir(), stderr, func(int) {}); kindOf(err) != "start error" {
 		t.Errorf("got the %s %v", kindOf(err), err)
 	}
 }

@@ -26,7 +26,7 @@ type Program struct {
 	HasResponded func() bool
 }
 
-// Run is like the function Run. Its errors name the program.
+// Run is like Runner.Run, but never parks a process. Its errors name the program.
 func (p Program) Run(ctx context.Context, dir string, stderr *logs.StderrWriter, onStart func(pid int)) error {
 	files := state.NodeFiles(dir)
 	cmd := newCommand(stderr, p.Path, "--genesis", files.Genesis, "--config", files.Config, "--keys", files.Keys)

@@ -20,7 +20,9 @@ type Runner struct {
 	parked sync.Map // of *child, by directory
 }
 
-// Run is like the function Run, and also follows ErrPark.
+// Run runs a validator in a child process. dir has its keys, config and data. Run calls onStart when the
+// process has started, and returns the reason when it has exited. If ctx ended before, the error is that
+// of a shutdown that failed. ErrKill and ErrPark, as the cause of that end, choose how the process stops.
 func (r *Runner) Run(ctx context.Context, dir string, stderr *logs.StderrWriter, onStart func(pid int)) error {
 	c, err := r.resumeOrStart(dir, stderr)
 	if err != nil {

@@ -31,7 +31,7 @@ func (b *Backoff) Next(uptime time.Duration) time.Duration {
 
 // Exit is the end of one attempt to run a validator's process.
 type Exit struct {
-	Err          error // see validator.Run
+	Err          error // see validator.Runner.Run
 	HasRun       bool  // false if an error has prevented the attempt
 	IsFirstStart bool  // it was the first attempt since the network has started
 }
