@@ -71,7 +71,6 @@ func TestExplainExitOfProgram(t *testing.T) {
 		"it rejects the flags":    {exit{code: 2, reason: "unknown flag --genesis"}, false, "start error", "it must be a build of cmd/node"},
 		"its port is taken":       {exit{code: 1, reason: "another program"}, false, "port taken", "another program"},
 		"it lacks the protocol":   {exit{code: 1, reason: tooOld}, false, "start error", "a lower spec.protocolVersion"},
-		"it lacks pprof":          {exit{code: 1, reason: `config: unknown field "pprof"`}, false, "start error", "spec.pprof"},
 	} {
 		tt.exit.status = "STATUS"
 		p := Program{Path: "mine", HasResponded: func() bool { return tt.hasResponded }}

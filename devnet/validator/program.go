@@ -17,7 +17,7 @@ import (
 // canTerminate reports whether this system can ask another program to stop. It is a variable for the test of Windows.
 var canTerminate = runtime.GOOS != "windows"
 
-// Program is another build of cmd/node, or a script that runs one. It can be that of an earlier release, so it
+// Program is another build of cmd/node, or a script that runs one. It is not this program, so it
 // gets only flags and signals.
 type Program struct {
 	Path string // absolute
