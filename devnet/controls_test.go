@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/devnet/control"
 	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/internal/localnet"
 )
 
 // lineRecorder is a writer for tests.
@@ -76,17 +76,17 @@ func TestSavingTheManifest(t *testing.T) {
 	save(start + ", {name: b, stake: 2}]}}")
 	expect(errs, "info  alpha: applied "+path)
 
-	c, err := control.Find(t.Context(), dir, "alpha")
+	c, err := localnet.Find(t.Context(), dir, "alpha")
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := c.Stop("b"); err != nil {
+	if err := c.Stop(t.Context(), "b"); err != nil {
 		t.Error(err)
 	}
 	expect(errs, "info  b: stopped")
 	save(start + "], ledger: {blockReward: 7}}}")
 	waitFor(t, func() bool { return errs.count("is now 7") == 2 }, "the new manifest is read")
-	if err := c.Reset(""); err != nil {
+	if err := c.Reset(t.Context(), ""); err != nil {
 		t.Error(err)
 	}
 	waitFor(t, func() bool { return out.count("network alpha  1 validator  stake 5 ") == 2 }, "the new chain is shown")

@@ -54,7 +54,7 @@ const (
 	tempSuffix    = atomicfile.TempSuffix
 )
 
-// ControlFile has the address for posnet stop, start and reset, see package control.
+// ControlFile has the address for posnet stop, start and reset, see package localnet.
 const ControlFile = layout.Control
 
 // maxFileBytes limits the size of authority.json and members.json.

@@ -44,8 +44,8 @@ var secondTierConcurrency = max(1, runtime.NumCPU()/4)
 
 // racePackages are those in which goroutines share data. They run in the sizes of the first tier.
 var racePackages = []string{
-	"./client/...", "./internal/protocol/staking", "./test/linearizability",
-	"./devnet", "./devnet/control", "./devnet/logs", "./devnet/manifest", "./devnet/screen", "./devnet/state",
+	"./client/...", "./internal/localnet", "./internal/protocol/staking", "./test/linearizability",
+	"./devnet", "./devnet/logs", "./devnet/manifest", "./devnet/screen", "./devnet/state",
 	"./devnet/testdriver", "./devnet/watch", "./devnet/internal/commands", "./devnet/internal/drivertest",
 	"./node", "./node/admission", "./node/console", "./node/engine", "./node/internal/...", "./node/p2p",
 	"./node/pool", "./node/rpc/...", "./node/store",

@@ -98,7 +98,7 @@ func (c CommandLines) dirFlag() string {
 // isSameDir also compares directories that do not exist yet.
 func isSameDir(a, b string) bool { return filepath.Clean(a) == filepath.Clean(b) || isSameFile(a, b) }
 
-// readerHeader has a command line as the client would write it. Clients up to release 0.5.0 omit it, and add the flags themselves.
+// readerHeader has a command line as the client would write it.
 const readerHeader = "Posnet-Command-Line"
 
 func (c CommandLines) header() string { return url.QueryEscape(c.Command("status")) }

@@ -35,7 +35,7 @@ type endpoint struct {
 	Token   string `json:"token"`   // a secret: only the user can read the file
 }
 
-// Network is a network that another process runs. If that is an older release, Info has only Name and Dir.
+// Network is a network that another process runs.
 type Network struct {
 	Info
 	endpoint endpoint
@@ -175,8 +175,8 @@ func (n *Network) Refresh(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, infoTimeout)
 	defer cancel()
 
-	status, body, err := n.request(ctx, http.MethodGet, "/info")
-	if err != nil || status == http.StatusNoContent {
+	_, body, err := n.request(ctx, http.MethodGet, "/info")
+	if err != nil {
 		return err
 	}
 

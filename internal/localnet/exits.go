@@ -12,7 +12,7 @@ type ExitsFunc func() map[string]string
 
 func (f ExitsFunc) serve(*http.Request) (any, error) { return f(), nil }
 
-// Exits returns the result of the network's ExitsFunc. A network of release 0.7.0 or older reports none.
+// Exits returns the result of the network's ExitsFunc. A network without one, such as that of a test, reports none.
 func (n *Network) Exits(ctx context.Context) (reasons map[string]string, err error) {
 	ctx, cancel := context.WithTimeout(ctx, infoTimeout)
 	defer cancel()

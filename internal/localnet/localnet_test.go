@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"path/filepath"
 	"reflect"
 	"strings"
 	"sync/atomic"
@@ -24,8 +25,13 @@ func openDir(t *testing.T, dir string) *state.NetworkDir {
 	return d
 }
 
+// serve runs a network's server until the test ends. Without h.Info, the network has only a name and a directory.
 func serve(t *testing.T, d *state.NetworkDir, h Handlers) {
 	t.Helper()
+	if h.Info == nil {
+		h.Info = func() Info { return Info{Name: filepath.Base(d.Path()), Dir: d.Path()} }
+	}
+
 	stop, err := Serve(t.Context(), d, h)
 	if err != nil {
 		t.Fatal(err)

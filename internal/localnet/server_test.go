@@ -30,7 +30,7 @@ func TestCommandsReachTheirHandlers(t *testing.T) {
 	for want, err := range map[string]error{
 		"stop a":               n.Stop(t.Context(), "a"),
 		"start b":              n.Start(t.Context(), "b"),
-		"reset saved.yaml":     n.Reset(t.Context(), "saved.yaml"),
+		"reset a & b.yaml":     n.Reset(t.Context(), "a & b.yaml"),
 		"set with reset false": n.Set(t.Context(), Settings{}, nil),
 		"set with reset true":  n.Set(t.Context(), Settings{Reset: true}, nil),
 	} {

@@ -126,9 +126,6 @@ const haltCheckTimeout = 5 * time.Second
 
 // findHalt returns why the nodes that run cannot make a block; empty: they can, or that is unknown.
 func findHalt(ctx context.Context, info localnet.Info) string {
-	if len(info.Nodes) == 0 { // an older release does not report them
-		return ""
-	}
 	if info.URL == "" {
 		return "no node is running"
 	}
