@@ -41,7 +41,7 @@ func (s *submitter) addEffect(r *receipt, kind types.RecordType) []string {
 	return r.describe(kind)
 }
 
-// fetchUndelegation reads the effect of a record from the events of its block. Older nodes have none.
+// fetchUndelegation reads the effect of a record from the events of its block.
 func (s *submitter) fetchUndelegation(ctx context.Context, r receipt) (undelegation, bool) {
 	q := message.EventQuery{From: r.Height, To: r.Height, Limit: message.MaxEvents}
 	q.Account = r.Sender

@@ -18,7 +18,7 @@ func TestSchedule(t *testing.T) {
 		now              message.Delegations
 		note             string
 	}{
-		"an older node":        {height: 20, epochEnd: 20},
+		"the end of an epoch":  {version: 2, height: 20, epochEnd: 20},
 		"version 2":            {version: 2, height: 21, epochEnd: 40},
 		"version 3":            {version: 3, height: 20, epochEnd: 21, note: "the earliest"},
 		"the epoch is late":    {version: 3, height: 45, epochEnd: 48, now: late, note: "wait for alice"},
