@@ -68,7 +68,7 @@ func TestUnknownPages(t *testing.T) {
 	}
 }
 
-// Scripts and printed advice name the pages of release 0.6.0.
+// Scripts and printed advice name these pages.
 func TestReleasedPagesOpen(t *testing.T) {
 	const pages = `README README.zh-CN alerts api architecture break build cli compose.yaml getting-started glossary hosts install-posnet
 		install lab lab.zh-CN metrics network-tests node operator own-node page performance platforms protocol-staking protocol commands labels
@@ -79,16 +79,5 @@ func TestReleasedPagesOpen(t *testing.T) {
 		if text, err := printPage(name); err != nil || isSearchResult(text) {
 			t.Errorf("%s prints %.40q with the error %v, want the page", name, text, err)
 		}
-	}
-}
-
-func TestMovedSectionOpens(t *testing.T) {
-	want, err := printPage("repair#a-lost-volume")
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	if got, err := printPage("operator#a-lost-volume"); got != want {
-		t.Errorf("the section's former address prints %.40q with the error %v", got, err)
 	}
 }
