@@ -83,17 +83,6 @@ func TestReplaceWhileOldProcessMayRun(t *testing.T) {
 	r.delete(r.host.Node())
 	r.run(replace, usage.ExitFailed, refusal...)
 	r.run("replace alpha --host "+r.host.Name, usage.ExitFailed, refusal...)
-
-	t.Log("with an older operator, the claim names the host")
-	r.stop()
-	r.patchStatus("alpha", `{"lastHeartbeatTime":null,"validatorStatuses":[{"name":"dave"}]}`)
-	claim := &corev1.PersistentVolumeClaim{ObjectMeta: r.objectMeta("data-alpha-dave-0")}
-	patch := client.MergeFrom(claim.DeepCopy())
-	claim.Annotations = map[string]string{"volume.kubernetes.io/selected-node": r.host.Name}
-	if err := r.client.Patch(t.Context(), claim, patch); err != nil {
-		t.Fatal(err)
-	}
-	r.run(replace, usage.ExitFailed, refusal...)
 }
 
 // A user who may not read Leases learns of the loss only after the deletion.

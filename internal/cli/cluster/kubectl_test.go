@@ -156,7 +156,7 @@ func (m *memoryCluster) get(resource string, args []string) ([]byte, error) {
 		return json.Marshal(m.snapshot)
 	case resource == "pods":
 		return list(slices.Collect(maps.Values(m.pods)))
-	case resource == "persistentvolumeclaims" && args[0] == "data-net-dave-0", resource == "secrets" && args[0] == m.lockedSecret:
+	case resource == "secrets" && args[0] == m.lockedSecret:
 		return []byte("h4"), nil
 	case resource == "nodes" && m.nodes[args[0]] == nil:
 		return nil, nil

@@ -36,14 +36,6 @@ func TestReplaceDeletesNothingAfterRefusal(t *testing.T) {
 			args: args, prepare: func(m *memoryCluster) { m.downHost = "h4" },
 			code: usage.ExitFailed, seconds: 31, text: mayStillRun,
 		},
-		"only the claim names the lost host": {
-			args: args, prepare: func(m *memoryCluster) { m.place("dave", ""); m.loseHost("h4") },
-			code: usage.ExitFailed, text: mayStillRun,
-		},
-		"an error hides the claim": {
-			args: args, prepare: func(m *memoryCluster) { m.place("dave", ""); m.failures["get persistent"] = "timeout" },
-			code: usage.ExitUnknown, text: "timeout",
-		},
 		"an error hides the Lease": {
 			args: args, prepare: func(m *memoryCluster) { m.failures["get leases"] = "timeout" },
 			code: usage.ExitUnknown, text: "timeout",
@@ -73,7 +65,7 @@ func TestReplaceDeletesNothingAfterRefusal(t *testing.T) {
 	})
 }
 
-// Release 0.5.0 lets a user who names the validator accept this risk.
+// A user who names the validator may accept this risk.
 func TestReplaceWarnsOfTheLastCopy(t *testing.T) {
 	const lastCopy = "the last copy of the chain may be on the volume of dave"
 

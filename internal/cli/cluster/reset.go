@@ -159,7 +159,7 @@ func (f *resetFlags) reset(ctx context.Context, request v1alpha1.Reset, progress
 		return nil, err
 	}
 	if patched.Spec.Reset == nil {
-		return nil, errors.New("the CRD of PosNetwork is older than 0.6.0, and lacks spec.reset: upgrade the operator with its CRDs")
+		return nil, errors.New("the CRD of PosNetwork lacks spec.reset: upgrade the operator with its CRDs")
 	}
 
 	start := time.Now()

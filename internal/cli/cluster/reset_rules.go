@@ -77,8 +77,6 @@ func resetPendingReason(requested, n *v1alpha1.PosNetwork, waited time.Duration)
 		return "", fmt.Errorf("no status after %v: check that the operator runs and watches this namespace", operatorTimeout)
 	case !isSeen:
 		return "waiting for the operator", nil
-	case n.Status.Reset == nil:
-		return "", errors.New("the operator is older than 0.6.0, and ignores spec.reset: upgrade it")
 	case reset.HasState(n, v1alpha1.ResetComplete): // a restored manifest has the same request
 		return "", errors.New(n.Status.Reset.Message)
 	}

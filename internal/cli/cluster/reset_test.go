@@ -86,10 +86,6 @@ func TestReset(t *testing.T) {
 		"an older CRD": {
 			args: args, prepare: before(func(m *memoryCluster) { m.hasOlderCRD = true }), code: usage.ExitFailed, text: "CRD", writes: request,
 		},
-		"an older operator": {
-			args: args, prepare: reports(oldID, "", readyConditions()...),
-			code: usage.ExitFailed, seconds: 2, text: "operator is older", writes: withdrawn("2s"),
-		},
 		"an invalid spec": {
 			args: args, prepare: reports(oldID, v1alpha1.ResetWaiting, stalled, progressing("InvalidSpec")),
 			code: usage.ExitFailed, seconds: 2, text: "the cause", writes: withdrawn("2s"),

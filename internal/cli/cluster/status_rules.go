@@ -151,8 +151,7 @@ func checkMining(
 	case !hasRequest(n, request):
 		return false, fmt.Errorf("another client has changed the annotation %s", mining.Annotation)
 	case last.State == "" && age > acceptTimeout, age > progressTimeout:
-		return false, usage.Unknown(fmt.Errorf("the operator has not reported for %v: "+
-			"check that it runs, and that it and its CRDs are newer than 0.2.0", age.Round(time.Second)))
+		return false, usage.Unknown(fmt.Errorf("the operator has not reported for %v: check that it runs", age.Round(time.Second)))
 	}
 	return false, nil
 }

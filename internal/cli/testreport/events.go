@@ -60,7 +60,7 @@ func penaltiesOf(s *v1alpha1.PosTestStatus, node string, begin, end time.Time) [
 		final = s.Nodes[i].Staking.State
 	}
 
-	// If no event is missing, a penalty without one is older than the test. Nodes of earlier releases report none.
+	// If no event is missing, a penalty without one is older than the test. A stored status can lack all events of the chain.
 	isComplete := len(s.Events) < testrun.MaxEvents && slices.ContainsFunc(s.Events, isOfChain)
 
 	var open penalty
