@@ -39,7 +39,7 @@ func (t *tunnels) close() {
 // open returns the local URLs of the nodes.
 func (t *tunnels) open(nodes []v1alpha1.TestedNode) ([]test.Node, error) {
 	if len(nodes) == 0 {
-		return nil, errors.New("cannot run the command: the status of the test lists no nodes: upgrade the operator")
+		return nil, errors.New("cannot run the command: the status of the test lists no nodes")
 	}
 
 	var local []test.Node

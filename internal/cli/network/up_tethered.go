@@ -54,8 +54,7 @@ func (f *upFlags) runTethered(ctx context.Context, o devnet.RunOptions, out io.W
 	return err
 }
 
-// removeDisposableDir cleans up for an owner that was killed. It is asked for by a variable, which older programs
-// ignore.
+// removeDisposableDir cleans up for an owner that was killed. The owner asks for that with a variable.
 func removeDisposableDir() error {
 	if dir, exists := disposableDir(); exists {
 		return os.RemoveAll(dir)

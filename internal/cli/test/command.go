@@ -392,7 +392,7 @@ func (c *CommandCheck) notes() (notes []string) {
 	}
 	if c.run.Test.Status.Verdict == v1alpha1.VerdictPassed && !c.isOutlasted() {
 		notes = append(notes, "the checks of the network did not wait for the command, and can have missed its last "+
-			"records: upgrade the operator, and check that you may patch postests")
+			"records: check that you may patch postests")
 	}
 	if c.recordsErr != nil {
 		notes = append(notes, "the report lacks records of the command: "+printable.Line(c.recordsErr.Error(), maxErrorBytes))
