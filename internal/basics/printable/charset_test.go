@@ -15,8 +15,8 @@ func TestToUTF8(t *testing.T) {
 		"\x00\x01":              "\x00\x01",
 		"\ufeff{}":              "{}",
 		"\xff\xfe":              "",
-		"{\x00}\x00":            "{}",
-		"\x00{\x00}":            "{}",
+		"\xff\xfe{\x00}\x00":    "{}",
+		"\xfe\xff\x00{\x00}":    "{}",
 		"\xff\xfea\x00b":        "a\ufffd",
 		"\xff\xfe\x3d\xd8a\x00": "\ufffda",
 	} {
