@@ -57,8 +57,17 @@ func (p place) load(t rapid.TB, written string) (value any, problems string) {
 	o := &Objects{}
 	if err := o.parse("m.yaml", []byte(text)); err != nil {
 		e, ok := errors.AsType[*Error](err)
-		if !ok || e.Source != "m.yaml" || e.Problems[len(e.Problems)-1].Line < strings.Count(p.text, "\n")+1 {
-			t.Fatalf("%s: the error lacks the file or the line of %q: %v", p.path, written, err)
+		if !ok || e.Source != "m.yaml" {
+			t.Fatalf("%s: the error lacks the file of %q: %v", p.path, written, err)
+		}
+
+		// A syntax error can have the line of the enclosing value.
+		firstLine := strings.Count(p.text, "\n") + 1
+		if strings.Contains(err.Error(), "invalid YAML") {
+			firstLine = 1
+		}
+		if e.Problems[len(e.Problems)-1].Line < firstLine {
+			t.Fatalf("%s: the error lacks the line of %q: %v", p.path, written, err)
 		}
 		return nil, err.Error()
 	}

@@ -6,11 +6,8 @@ import (
 	"io"
 	"regexp"
 	"strconv"
-	"strings"
-	"unicode"
 	"unicode/utf8"
 
-	yamlv2 "go.yaml.in/yaml/v2"
 	"go.yaml.in/yaml/v3"
 )
 
@@ -47,7 +44,7 @@ func parseStream(text []byte) ([]*yaml.Node, map[*yaml.Node]Markup, error) {
 		case err != nil && jsonErr != nil:
 			return nil, nil, jsonErr
 		case err != nil:
-			return nil, nil, yamlError(text, err)
+			return nil, nil, yamlError(err)
 		}
 
 		roots = append(roots, document.Content...)
@@ -82,110 +79,21 @@ func checkParserInput(text []byte) error {
 	return nil
 }
 
-var (
-	yamlMessage = regexp.MustCompile(`(?s)^(?:yaml: )?(?:line (\d+): )?(.*)`)
-	// grammarProblem matches the messages whose lines the library counts from 0.
-	grammarProblem = regexp.MustCompile(
-		`^did not find expected (key|node content|'-'|','|<document start>)|^found undefined tag handle`)
-	// indentationProblem matches the messages whose line is the first one of the enclosing value.
-	indentationProblem = regexp.MustCompile(`^did not find expected (key|'-')|^found a tab`)
-	unknownAnchor      = regexp.MustCompile(`^unknown anchor '(.*)' referenced`)
-)
+var yamlMessage = regexp.MustCompile(`(?s)^(?:yaml: )?(?:line (\d+): )?(.*)`)
 
-// yamlError returns an error of the YAML parser with the line that the user has to change.
-func yamlError(text []byte, err error) error {
-	line, message := splitMessage(err)
-	if indentationProblem.MatchString(message) {
-		line = max(line, offendingLine(text))
-		message += ": check the indentation"
-	}
-
-	switch anchor := unknownAnchor.FindStringSubmatch(message); {
-	case grammarProblem.MatchString(message):
-		line++
-	case anchor != nil:
-		line = lineAt(text, bytes.Index(text, []byte("*"+anchor[1])))
-	case strings.HasPrefix(message, "control characters"):
-		line = lineAt(text, bytes.IndexFunc(text, isControl))
-		message += ": save the file as text in UTF-8"
-	case strings.HasPrefix(message, "found character that cannot start"):
-		message += ": indent with spaces, and write values that begin with @, ` or % in quotes"
-	case strings.HasPrefix(message, "exceeded max depth"):
-		return errorAt(max(line, 1), "%s", tooDeep)
-	}
-
-	line = min(max(line, 1), bytes.Count(text, newline))
-	if err := checkPastedText(text, line); err != nil {
-		return err
-	}
-	if !strings.Contains(message, "in quotes") && hasInvalidValue(text, line) {
-		return errorAt(line, "invalid YAML: %.200s; if the value is a string, write all of it in quotes", message)
-	}
-	return errorAt(line, "invalid YAML: %.200s", message)
-}
-
-// hasInvalidValue reports whether a line has a value that is invalid by itself, such as !(a > b) or a ? b : c.
-func hasInvalidValue(text []byte, number int) bool {
-	for line := range bytes.Lines(text) {
-		if number--; number == 0 {
-			line = bytes.TrimSpace(line)
-			hasValue := bytes.Contains(line, []byte(": ")) || bytes.HasPrefix(line, []byte("- "))
-			return hasValue && len(line) <= maxMarkupBytes && yaml.Unmarshal(line, &yaml.Node{}) != nil
-		}
-	}
-	return false
-}
-
-// checkPastedText looks for the cause of a syntax error in what web pages and chats add to a text. The parser
-// notices it up to two lines later.
-func checkPastedText(text []byte, errorLine int) error {
-	number := 0
-	for line := range bytes.Lines(text) {
-		number++
-
-		switch {
-		case number < errorLine-2:
-		case number > errorLine:
-			return nil
-		case bytes.HasPrefix(line, []byte("```")):
-			return errorAt(number, "invalid YAML: remove the Markdown fence ```")
-		case bytes.HasPrefix(bytes.TrimSpace(line), []byte("//")):
-			return errorAt(number, "invalid YAML: remove the comment, or begin it with # instead of //")
-		case bytes.ContainsRune(line, '\u00a0'):
-			return errorAt(number, "invalid YAML: replace the no-break space (U+00A0) with a space")
-		}
-	}
-	return nil
-}
-
-func isControl(r rune) bool { return unicode.IsControl(r) && !strings.ContainsRune("\t\n\r\u0085", r) }
-
-func splitMessage(err error) (line int, message string) {
+// yamlError returns an error of the YAML parser with its line. That is where the enclosing value begins, so the mistake
+// can be further down. Without a line, the search begins at the top.
+func yamlError(err error) error {
 	match := yamlMessage.FindStringSubmatch(err.Error())
-	line, _ = strconv.Atoi(match[1]) // 0 if there is none
-	return line, match[2]
+	line, _ := strconv.Atoi(match[1]) // 0 if there is none
+
+	const advice = "from this line on, check the indentation, and that strings with special characters are in quotes"
+	return errorAt(max(line, 1), "invalid YAML: %.200s: %s", match[2], advice)
 }
-
-// offendingLine returns the line of the first syntax error by version 2 of the library, which kubectl uses. It
-// reports the unexpected token itself.
-func offendingLine(text []byte) int {
-	decoder := yamlv2.NewDecoder(bytes.NewReader(text))
-	for {
-		if err := decoder.Decode(&discardedDocument{}); err != nil {
-			line, _ := splitMessage(err)
-			return line
-		}
-	}
-}
-
-type discardedDocument struct{}
-
-// UnmarshalYAML decodes nothing, so that no alias is expanded.
-func (*discardedDocument) UnmarshalYAML(func(any) error) error { return nil }
 
 var newline = []byte("\n")
 
-func lineAt(text []byte, offset int) int { return 1 + bytes.Count(text[:max(offset, 0)], newline) }
+func lineAt(text []byte, offset int) int { return 1 + bytes.Count(text[:offset], newline) }
 
 // emptyLines returns a replacement for text that keeps the numbers of the following lines.
 func emptyLines(text []byte) []byte { return bytes.Repeat(newline, bytes.Count(text, newline)) }
