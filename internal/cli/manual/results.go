@@ -5,6 +5,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/charmbracelet/x/ansi"
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/internal/basics/shell"
@@ -15,8 +16,8 @@ const (
 	// shownMatches of two lines each fit on a terminal of 24 lines, with the last line and the prompt.
 	shownMatches = 10
 
-	// excerptColumns fit on a terminal of 80, with the indent and an ellipsis at each end.
-	excerptColumns = 72
+	// excerptColumns fit on a terminal of 80, with the indent. They include the ellipses.
+	excerptColumns = 73
 	// leadColumns is the most that an excerpt shows before the word.
 	leadColumns = 28
 )
@@ -67,7 +68,7 @@ func (m match) excerpt(word string) string {
 
 	before := []rune(m.prose[:position])
 	start := len(before)
-	for start > 0 && columns(before[start-1:]) <= leadColumns {
+	for start > 0 && ansi.StringWidth(string(before[start-1:])) <= leadColumns {
 		start--
 	}
 
@@ -82,29 +83,5 @@ func (m match) excerpt(word string) string {
 	if text += m.prose[position:]; text == "" { // the section has only subsections
 		return m.Title
 	}
-	return truncate(text)
-}
-
-// truncate returns the start of a text that fits in excerptColumns.
-func truncate(text string) string {
-	runes := []rune(text)
-	for end := range runes {
-		if columns(runes[:end+1]) > excerptColumns {
-			return string(runes[:end]) + "…"
-		}
-	}
-	return text
-}
-
-// columns returns the width of a text on a terminal, where Chinese characters and their punctuation take two columns.
-func columns(text []rune) (width int) {
-	const firstWide = '\u2E80'
-
-	for _, r := range text {
-		width++
-		if r >= firstWide {
-			width++
-		}
-	}
-	return width
+	return ansi.Truncate(text, excerptColumns, "…")
 }

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/charmbracelet/x/ansi"
+
 	"github.com/posnet/posnet/internal/basics/markdown"
 )
 
@@ -82,7 +84,7 @@ func TestResultsLeadToTheWord(t *testing.T) {
 			if err != nil || isSearchResult(text) || !strings.Contains(strings.ToLower(text), word) {
 				t.Errorf("%s leads to %s, which prints %.40q with the error %v", word, result[1], text, err)
 			}
-			if excerpt := result[2]; columns([]rune(excerpt)) > 76 {
+			if excerpt := result[2]; ansi.StringWidth(excerpt) > 76 {
 				t.Errorf("the excerpt %q is too wide", excerpt)
 			}
 		}
