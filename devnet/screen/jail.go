@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/basics/printable"
 )
 
 // jailLines returns the remaining term of each jailed validator.
@@ -25,7 +26,7 @@ func jailTerm(s v1alpha1.ValidatorStaking, height int64) string {
 	case s.OwnStake == 0 && s.DelegatedStake == 0:
 		return "is jailed forever, because all its stake was slashed."
 	case left > 0:
-		return "is jailed for " + pluralize(left, "more block") + "."
+		return "is jailed for " + printable.Count(left, "more block") + "."
 	}
 	return "has served its jail term, and returns once it runs and has caught up."
 }

@@ -73,9 +73,9 @@ func (l *LineWriter) writeProblem(text *strings.Builder, s *watch.Snapshot) {
 
 func (l *LineWriter) writeHeader(text *strings.Builder, s *watch.Snapshot) {
 	fullNodes := int64(s.Status.FullNodes)
-	nodes := pluralize(int64(len(s.Nodes))-fullNodes, "validator")
+	nodes := printable.Count(int64(len(s.Nodes))-fullNodes, "validator")
 	if fullNodes > 0 {
-		nodes += "  " + pluralize(fullNodes, "full node")
+		nodes += "  " + printable.Count(fullNodes, "full node")
 	}
 	fmt.Fprintf(text, "network %s  %s  stake %d  at height %d\n", s.Manifest.Name, nodes, s.Status.TotalStake, s.Status.Height)
 	fmt.Fprintf(text, "web page http://%s\n", advertisedNode(s).API)
@@ -95,7 +95,7 @@ func (l *LineWriter) writeHeader(text *strings.Builder, s *watch.Snapshot) {
 // unless that is 0.
 func FormatBlock(w message.Winner, previous types.Time) string {
 	line := fmt.Sprintf("height %d  winner %s  round %d  %s  hash %s",
-		w.Height, FormatWinner(conditions.WinnerName(w)), w.Round, pluralize(int64(w.Records), "record"), w.Hash.Short())
+		w.Height, FormatWinner(conditions.WinnerName(w)), w.Round, printable.Count(int64(w.Records), "record"), w.Hash.Short())
 	if previous != 0 && w.Height > 1 {
 		line += fmt.Sprintf("  %.1fs", types.Time(w.Time).Sub(previous).Seconds())
 	}

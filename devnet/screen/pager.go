@@ -1,5 +1,7 @@
 package screen
 
+import "github.com/posnet/posnet/internal/basics/printable"
+
 // The titles of the texts that the pager shows.
 const (
 	helpTitle     = "help"
@@ -50,7 +52,7 @@ func (m Model) pagerPage() []string {
 
 	position := ""
 	if to < len(text) {
-		position = "↓ " + pluralize(int64(len(text)-to), "more line")
+		position = "↓ " + printable.Count(len(text)-to, "more line")
 	}
 
 	return append([]string{m.title(m.pager.title, position), ""}, text[from:to]...)

@@ -82,14 +82,6 @@ func groupNumbers(text string) string {
 	})
 }
 
-// pluralize returns a count and a noun, such as "2 records".
-func pluralize(n int64, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return formatNumber(n) + " " + noun + "s"
-}
-
 // relativeTime formats the time since an event, such as "5m ago".
 func relativeTime(d time.Duration) string {
 	switch {

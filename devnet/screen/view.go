@@ -12,6 +12,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/devnet/watch"
+	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/protocol/nodestatus"
 )
 
@@ -123,7 +124,11 @@ func (m Model) headline() string {
 
 func (m Model) summary() []string {
 	s := m.snap.Status
-	first := []string{"pool " + pluralize(int64(m.snap.Head.PoolSize), "record"), m.consensusStep(), pluralize(int64(m.snap.Head.Totals.Records), "record") + " committed"}
+	first := []string{
+		"pool " + printable.Count(m.snap.Head.PoolSize, "record"),
+		m.consensusStep(),
+		printable.Count(m.snap.Head.Totals.Records, "record") + " committed",
+	}
 	stake := fmt.Sprintf("online stake %s of %s, fault margin %s",
 		formatStake(s.OnlineStake), formatStake(s.TotalStake), formatStake(s.FaultMargin))
 	if s.OnlineStake < s.TotalStake {
@@ -192,11 +197,11 @@ func (m Model) lottery() string {
 	case f == nil || f.Draws == 0:
 		return ""
 	case !f.Fair:
-		return errorStyle.Render(fmt.Sprintf("lottery UNFAIR (p = %.2g, %s)", f.PValue, pluralize(int64(f.Draws), "draw")))
+		return errorStyle.Render(fmt.Sprintf("lottery UNFAIR (p = %.2g, %s)", f.PValue, printable.Count(f.Draws, "draw")))
 	case nodestatus.HasTooFewDraws(*f):
 		return fmt.Sprintf("too few draws to judge (%d of %d)", f.Draws, nodestatus.MinDraws)
 	default:
-		return fmt.Sprintf("lottery fair (p = %.2f, %s)", f.PValue, pluralize(int64(f.Draws), "draw"))
+		return fmt.Sprintf("lottery fair (p = %.2f, %s)", f.PValue, printable.Count(f.Draws, "draw"))
 	}
 }
 
@@ -339,7 +344,7 @@ func (m Model) blocks(rows int) []string {
 	for _, b := range list[:min(rows, len(list))] {
 		line := fmt.Sprintf("   %s  %s  %s  %s  %s",
 			padLeft(fmt.Sprint(b.Height), height), boldStyle.Render(padRight(FormatWinner(b.Validator), name)),
-			padRight(pluralize(b.Records, "record"), len("20000 records")),
+			padRight(printable.Count(b.Records, "record"), len("20000 records")),
 			faintStyle.Render(b.Hash[:min(8, len(b.Hash))]), relativeTime(m.now.Sub(b.Time.Time)))
 		if b.Round > 0 {
 			line += "  " + warningStyle.Render(fmt.Sprintf("round %d", b.Round))

@@ -16,6 +16,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/posnet/posnet/internal/basics/pause"
 	"github.com/posnet/posnet/internal/basics/processgroup"
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/output"
@@ -112,7 +113,7 @@ func (c *cluster) forward(ctx context.Context, port int, errs io.Writer) (addres
 				reported = err.Error()
 				fmt.Fprintf(output.Escaping(errs), "%v: connecting again\n", err)
 			}
-			endpoint.Sleep(ctx, endpoint.RetryDelay)
+			pause.For(ctx, endpoint.RetryDelay)
 		}
 	})
 	stop = func() {
@@ -164,7 +165,7 @@ func checkPort(ctx context.Context, address string, startTimeout time.Duration, 
 	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}, Timeout: checkTimeout}
 	interval, deadline := startInterval, time.Now().Add(startTimeout)
 	for {
-		endpoint.Sleep(ctx, interval)
+		pause.For(ctx, interval)
 		request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+"/version", nil)
 		if err != nil {
 			return err

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sync/errgroup"
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/posnet/posnet/internal/basics/pause"
 	"github.com/posnet/posnet/internal/basics/processgroup"
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/output"
@@ -145,7 +146,7 @@ func (c *cluster) readLogs(ctx context.Context, pods map[string]*corev1.Pod, arg
 // followLog writes the lines of a pod after a time, or those that args select, until ctx ends. When the pod
 // restarts or the connection breaks, it continues with the next line.
 func (c *cluster) followLog(ctx context.Context, validator, pod string, args []string, last time.Time, write func(logLine) error) error {
-	for ; ctx.Err() == nil; endpoint.Sleep(ctx, endpoint.RetryDelay) {
+	for ; ctx.Err() == nil; pause.For(ctx, endpoint.RetryDelay) {
 		if !last.IsZero() {
 			args = []string{"--since-time=" + last.Format(time.RFC3339Nano)}
 		}

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/basics/pause"
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/test"
@@ -107,7 +108,7 @@ func (t *tunnels) startForwarder(pod string, warn func(error)) *forwarder {
 		if t.ctx.Err() == nil {
 			warn(err)
 		}
-		endpoint.Sleep(t.ctx, endpoint.RetryDelay)
+		pause.For(t.ctx, endpoint.RetryDelay)
 	})
 	return f
 }

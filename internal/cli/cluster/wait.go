@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/cli/endpoint"
+	"github.com/posnet/posnet/internal/basics/pause"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
 )
@@ -87,7 +87,7 @@ const (
 // poll calls check until it returns an empty state or an error. It reports each new state to progress.
 func poll(ctx context.Context, progress func(string), check func() (state string, err error)) error {
 	last := ""
-	for failures := 0; ctx.Err() == nil; endpoint.Sleep(ctx, pollInterval) {
+	for failures := 0; ctx.Err() == nil; pause.For(ctx, pollInterval) {
 		state, err := check()
 		if usage.ExitCode(err) == usage.ExitUnknown && failures < maxPollFailures {
 			failures++

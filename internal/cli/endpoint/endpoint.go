@@ -215,6 +215,3 @@ func (c *Connection) verifyInclusion(ctx context.Context, node *client.Client, r
 
 // RequestTimeout limits the time for all requests of a command. They take milliseconds.
 const RequestTimeout = failover.RequestTimeout
-
-// Sleep returns after d, or when ctx ends.
-func Sleep(ctx context.Context, d time.Duration) { pause.For(ctx, d) }
