@@ -9,6 +9,7 @@ import (
 	"cel.dev/cel-go/common/types"
 	"cel.dev/cel-go/common/types/ref"
 	"cel.dev/cel-go/common/types/traits"
+	"cel.dev/cel-go/ext"
 	"k8s.io/apimachinery/pkg/api/resource"
 )
 
@@ -82,11 +83,10 @@ var celEnvironment = sync.OnceValues(func() (*cel.Env, error) {
 	list, text, quantity := cel.ListType(cel.DynType), cel.StringType, cel.DoubleType
 	return cel.NewEnv(
 		cel.Variable("self", cel.DynType),
+		ext.Strings(),
 		cel.Function("sum", cel.MemberOverload("list_sum", []*cel.Type{list}, cel.DynType, cel.UnaryBinding(sum))),
 		cel.Function("indexOf", cel.MemberOverload("list_index_of", []*cel.Type{list, cel.DynType}, cel.IntType, cel.BinaryBinding(indexOf))),
 		cel.Function("lastIndexOf", cel.MemberOverload("list_last_index_of", []*cel.Type{list, cel.DynType}, cel.IntType, cel.BinaryBinding(lastIndexOf))),
-		cel.Function("lowerAscii", cel.MemberOverload("string_lower_ascii", []*cel.Type{text}, text, cel.UnaryBinding(lowerASCII))),
-		cel.Function("substring", cel.MemberOverload("string_substring", []*cel.Type{text, cel.IntType}, text, cel.BinaryBinding(substring))),
 		cel.Function("isQuantity", cel.Overload("is_quantity", []*cel.Type{text}, cel.BoolType, cel.UnaryBinding(isQuantity))),
 		cel.Function("quantity", cel.Overload("string_to_quantity", []*cel.Type{text}, quantity, cel.UnaryBinding(toQuantity))),
 		cel.Function("compareTo", cel.MemberOverload("quantity_compare_to", []*cel.Type{quantity, quantity}, cel.IntType, cel.BinaryBinding(compareQuantities))),
@@ -119,20 +119,6 @@ func lastIndexOf(list, item ref.Val) ref.Val {
 		}
 	}
 	return types.IntNegOne
-}
-
-// The rules use lowerAscii and substring for accounts and names, whose patterns allow only ASCII.
-
-func lowerASCII(text ref.Val) ref.Val {
-	return types.String(strings.ToLower(string(text.(types.String))))
-}
-
-func substring(text, start ref.Val) ref.Val {
-	s, i := text.(types.String), start.(types.Int)
-	if i < 0 || int(i) > len(s) {
-		return types.NewErr("index out of range: %d", i)
-	}
-	return s[i:]
 }
 
 func isQuantity(text ref.Val) ref.Val { return types.Bool(!types.IsError(toQuantity(text))) }
