@@ -3,7 +3,6 @@ package ports
 import (
 	"context"
 	"fmt"
-	"io"
 	"maps"
 	"net"
 	"sync"
@@ -11,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/basics/pause"
+	"github.com/posnet/posnet/internal/basics/relay"
 	"github.com/posnet/posnet/node/config"
 )
 
@@ -138,20 +138,9 @@ func (r *Relays) forward(ctx context.Context, client net.Conn, node, address str
 		}
 		server, err = net.Dial("tcp", address)
 	}
-	defer server.Close()
 
 	onClose := r.onConnect(node)
 	defer onClose()
-	stop := context.AfterFunc(ctx, func() {
-		client.Close()
-		server.Close()
-	})
-	defer stop()
 
-	// Both ends notice an error. A client such as nc still reads after the end of its input.
-	go func() {
-		_, _ = io.Copy(server, client)
-		_ = server.(*net.TCPConn).CloseWrite()
-	}()
-	_, _ = io.Copy(client, server)
+	relay.Join(ctx, client, server.(*net.TCPConn))
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/basics/pause"
+	"github.com/posnet/posnet/internal/basics/relay"
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/test"
@@ -136,15 +137,9 @@ func (f *forwarder) relay(ctx context.Context, client net.Conn, onConnect func()
 	if err != nil {
 		return
 	}
-	defer node.Close()
 
 	onClose := onConnect()
 	defer onClose()
 
-	// An error in either direction ends the connection, which the client notices.
-	go func() {
-		_, _ = io.Copy(node, client)
-		node.Close()
-	}()
-	_, _ = io.Copy(client, node)
+	relay.Join(ctx, client, node.(*net.TCPConn))
 }
