@@ -178,11 +178,7 @@ func (n *network) isOutdated(planned topology.Node) bool {
 
 // chain returns the validators of the chain; nil: no node has reported them.
 func (n *network) chain() *stakeplan.Chain {
-	if n.polled.Validators == nil {
-		return nil
-	}
-
-	return &stakeplan.Chain{Set: *n.polled.Validators, Staking: n.polled.Staking}
+	return plan.Chain(n.polled.Validators, n.polled.Staking)
 }
 
 // polledNode returns the result of the last poll for a node.
@@ -197,11 +193,9 @@ func (n *network) polledNode(name string) poll.Node {
 }
 
 func (n *network) loopState() converge.State {
-	s := converge.State{
-		Time: n.now(), Spec: &n.manifest.Spec, Desired: n.planned.Genesis.Validators,
-		Jails: n.genesis.Params.Staking.Downtime.MinSignedPercent > 0, HasAuthority: true,
-		PollTime: n.now(), Chain: n.chain(), Submissions: n.submissions,
-	}
+	s := plan.LoopState(n.now(), &n.manifest.Spec, n.genesis, n.planned.Genesis)
+	s.Chain = n.chain()
+	s.Submissions = n.submissions
 
 	for _, planned := range n.planned.Nodes {
 		p, polled := n.processes[n.index(planned.Name)], n.polledNode(planned.Name)

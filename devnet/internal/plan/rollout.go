@@ -5,9 +5,14 @@ package plan
 import (
 	"reflect"
 	"strings"
+	"time"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/internal/manifests/stakeplan"
 	"github.com/posnet/posnet/node/config"
+	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/rpc/message"
 )
 
 // IsOutdated reports whether a node has to restart for its configuration. Peers change without a restart.
@@ -16,6 +21,28 @@ func IsOutdated(running, planned config.Config) bool {
 	planned.Peers = nil
 
 	return !reflect.DeepEqual(running, planned)
+}
+
+// LoopState returns the input of the control loop right after a poll, without the nodes and their reports. actual is the
+// genesis of the chain, and planned is the one that the spec would give a new chain.
+func LoopState(now time.Time, spec *v1alpha1.PosNetworkSpec, actual, planned *genesis.Genesis) converge.State {
+	return converge.State{
+		Time:         now,
+		PollTime:     now,
+		Spec:         spec,
+		Desired:      planned.Validators,
+		Jails:        actual.Params.Staking.Downtime.MinSignedPercent > 0,
+		HasAuthority: true,
+	}
+}
+
+// Chain returns the validators that a poll has found, or nil if no node has reported them.
+func Chain(set *message.Validators, staking *message.Staking) *stakeplan.Chain {
+	if set == nil {
+		return nil
+	}
+
+	return &stakeplan.Chain{Set: *set, Staking: staking}
 }
 
 // Process describes a process to the control loop. One that does not run starts with the planned configuration.

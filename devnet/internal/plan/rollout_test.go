@@ -2,9 +2,13 @@ package plan
 
 import (
 	"testing"
+	"time"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/node/config"
+	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/rpc/message"
 )
 
 func TestIsOutdated(t *testing.T) {
@@ -41,5 +45,41 @@ func TestProcess(t *testing.T) {
 		if got.PodRunning != tt.isRunning || got.PodReady != tt.isRunning || !got.HasRun {
 			t.Errorf("%s: got %+v", name, got)
 		}
+	}
+}
+
+func TestLoopState(t *testing.T) {
+	now := time.Unix(1, 0)
+	spec := &v1alpha1.PosNetworkSpec{}
+
+	var lenient genesis.Genesis
+	strict := genesis.Genesis{Validators: make([]genesis.Validator, 2)}
+	strict.Params.Staking.Downtime.MinSignedPercent = 1
+
+	for name, tt := range map[string]struct {
+		actual, planned *genesis.Genesis
+		jails           bool
+	}{
+		"the chain jails":     {&strict, &lenient, true},
+		"only the spec jails": {&lenient, &strict, false},
+	} {
+		s := LoopState(now, spec, tt.actual, tt.planned)
+		if s.Jails != tt.jails || len(s.Desired) != len(tt.planned.Validators) {
+			t.Errorf("%s: got %+v", name, s)
+		}
+		if !s.Time.Equal(now) || !s.PollTime.Equal(now) || s.Spec != spec || !s.HasAuthority {
+			t.Errorf("%s: got %+v", name, s)
+		}
+	}
+}
+
+func TestChainIsUnknownWithoutValidators(t *testing.T) {
+	staking := &message.Staking{}
+
+	if chain := Chain(nil, staking); chain != nil {
+		t.Errorf("without validators: got %+v", chain)
+	}
+	if chain := Chain(&message.Validators{}, staking); chain == nil || chain.Staking != staking {
+		t.Errorf("with validators: got %+v", chain)
 	}
 }

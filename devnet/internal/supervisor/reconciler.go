@@ -162,15 +162,11 @@ func (r *reconciler) noticeBans(observed converge.State) {
 
 func (r *reconciler) observe(polled *nodemonitor.Snapshot) converge.State {
 	setup := &r.supervisor.setup
-	s := converge.State{
-		Time: polled.Time, Spec: &setup.manifest.Spec, Desired: setup.topology.Genesis.Validators,
-		Jails: setup.genesis.Params.Staking.Downtime.MinSignedPercent > 0, HasAuthority: true,
-		PollTime: polled.Time, Submissions: r.loop.submissions,
-		HasFaults: lifecycle.HasLiveFaults(polled), AwaitsChain: !lifecycle.Step{Polled: polled}.IsChainKnown(),
-	}
-	if polled.Validators != nil {
-		s.Chain = &stakeplan.Chain{Set: *polled.Validators, Staking: polled.Staking}
-	}
+	s := plan.LoopState(polled.Time, &setup.manifest.Spec, setup.genesis, setup.topology.Genesis)
+	s.Chain = plan.Chain(polled.Validators, polled.Staking)
+	s.Submissions = r.loop.submissions
+	s.HasFaults = lifecycle.HasLiveFaults(polled)
+	s.AwaitsChain = !lifecycle.Step{Polled: polled}.IsChainKnown()
 
 	for i, v := range r.supervisor.validators {
 		p := v.state()
