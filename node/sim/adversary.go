@@ -1,9 +1,7 @@
 package sim
 
 import (
-	"math/rand/v2"
 	"slices"
-	"time"
 
 	"github.com/posnet/posnet/node/types"
 )
@@ -27,21 +25,6 @@ type honest struct{}
 func (honest) beginHeight(*node)                  {}
 func (honest) handleSend(*node, int, any) bool    { return false }
 func (honest) handleMessage(*node, int, any) bool { return false }
-
-func randomAdversary(rng *rand.Rand) Adversary {
-	all := []Adversary{
-		Equivocator{}, Silent{}, FalseAnnouncer{}, AlwaysYes{}, Withholder{From: rng.IntN(3)},
-		LateVoter{Late: Range{0, Range{0, 5 * time.Second}.pick(rng)}}, InvalidProposer{}, FalsePOLProposer{},
-		FalseHeightReporter{}, Flooder{Burst: 1 + rng.IntN(30)}, Twin{}, fieldForger{},
-		SplitBrain{Sides: Sides(rng.Uint64())}, Amnesiac{Sides: Sides(rng.Uint64())},
-	}
-	return all[rng.IntN(len(all))]
-}
-
-// Sides assigns each node to one of two sides, with a bit for each node.
-type Sides uint64
-
-func (s Sides) has(node int) bool { return s>>node&1 == 1 }
 
 // addProposal records a proposed block, for nodes that decide it without its proposal and
 // for adversaries.

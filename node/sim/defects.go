@@ -3,6 +3,7 @@ package sim
 import (
 	"time"
 
+	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -32,5 +33,13 @@ func FailingDisk(p *engineProcess) {
 	p.signStateFails = false
 	if p.exits == 0 {
 		p.after(3*time.Second, func() { p.signStateFails = true })
+	}
+}
+
+func (n *node) clearSignState(state store.SignState) {
+	for _, value := range []store.SignValue{store.LastProposal, store.LastVotes, store.LastLock} {
+		if err := state.Save(value, nil); err != nil {
+			n.w.fail("%s cannot clear its double-sign state: %v", n.name, err)
+		}
 	}
 }

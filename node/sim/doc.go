@@ -7,6 +7,9 @@
 // sign and commit, and after the end of all faults that the chain gets blocks. In liveness mode,
 // the faults of less than a third of the stake never end.
 //
+// posnet test runs a Network. The random scenarios, most adversaries and the checks that only they need are in the
+// test files, beginning with Run in run_test.go.
+//
 // # Invariants
 //
 //   - No two honest nodes commit different blocks at one height.

@@ -102,11 +102,6 @@ func (p *engineProcess) String() string {
 		s.Height+1, s.Round, s.Step, s.Voting, s.Ready, s.NotReadyReason, s.Peers, s.PoolSize, s.PoolQueued)
 }
 
-func (p *engineProcess) isVoting() bool {
-	s, err := p.engine.Backend().Status(context.Background())
-	return err == nil && s.Voting
-}
-
 // do calls a function and lets the engine do all work that follows.
 func (p *engineProcess) do(call func()) {
 	call()

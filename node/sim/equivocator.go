@@ -38,22 +38,3 @@ func (n *node) sendConflicting(a, b any) {
 		}
 	}
 }
-
-// AlwaysYes votes for a random block instead of nil, and ignores its lock.
-type AlwaysYes struct{ honest }
-
-func (AlwaysYes) handleSend(n *node, to int, message any) bool {
-	v := n.ownVote(to, message)
-	if v == nil || !v.Block.IsZero() {
-		return false
-	}
-	n.transmit(everyone, n.voteFor(v, n.w.randomBlockHash(v.Height)))
-	return true
-}
-
-// Twin is one of two nodes with the same key. Both are honest and ignore each other
-// (Bano et al.: Twins: BFT systems made robust, arXiv:2004.10617).
-type Twin struct{ honest }
-
-// handleMessage drops the messages of the other twin.
-func (Twin) handleMessage(n *node, _ int, m any) bool { return signerOf(m) == n.key }

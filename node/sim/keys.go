@@ -1,31 +1,9 @@
 package sim
 
 import (
-	"encoding/binary"
-
 	"github.com/posnet/posnet/node/signer"
 	"github.com/posnet/posnet/node/types"
 )
-
-// otherNetwork has the same validators. Its messages are invalid here.
-var otherNetwork = types.SumHash([]byte("another network"))
-
-// validatorKey returns the public key of a node.
-func (s *Scenario) validatorKey(i int) types.PublicKey {
-	if s.Engines != nil {
-		return s.privateKey("validator", i).Public()
-	}
-	return s.deriveKey("validator", i)
-}
-
-// privateKey derives a key from the seed, a purpose and a number.
-func (s *Scenario) privateKey(purpose string, i int) types.PrivateKey {
-	return types.NewPrivateKey(s.deriveKey(purpose, i))
-}
-
-func (s *Scenario) deriveKey(purpose string, i int) types.PublicKey {
-	return types.PublicKey(types.SumHash([]byte(purpose), binary.BigEndian.AppendUint64(nil, s.Seed), []byte{byte(i)}))
-}
 
 // hashKey is the signing key of a node that runs the consensus core alone. Its signature is a hash of
 // the message with the key. It costs a hundredth of an Ed25519 signature, and no adversary forges it.

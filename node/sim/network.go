@@ -79,9 +79,6 @@ func (net *network) linkChanged(a, b int) {
 	net.notify(b, a)
 }
 
-// dropInFlight drops all messages in flight.
-func (net *network) dropInFlight() { net.dropped = net.w.count }
-
 // notify reports a changed link to a node, unless it changes again before the notification.
 func (net *network) notify(to, peer int) {
 	w := net.w

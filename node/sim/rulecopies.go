@@ -22,19 +22,10 @@ const (
 	oldDrawRule   ruleCopy = "checkOldDraw in node/sim/historycheck.go"
 )
 
-// The copies that only Run checks, and thus the tests of this package.
+// The copies that only the tests of this package check.
 const (
-	evidenceRule         ruleCopy = "checkEvidence in node/sim/check.go"
-	proposalEvidenceRule ruleCopy = "checkProposalEvidence in node/sim/enginecheck.go"
-	signStateLimit       ruleCopy = "maxSignStateBytes in node/sim/check.go"
-	stateLimit           ruleCopy = "recordState in node/sim/reference.go"
-	metadataLimit        ruleCopy = "checkMetadataSize in node/sim/enginecheck.go"
-	eventLimit           ruleCopy = "maxEvents in node/sim/enginecheck.go"
-	penaltyRule          ruleCopy = "checkSettled in node/sim/staking.go"
-	uptimeRule           ruleCopy = "uptimeChecker in node/sim/uptimecheck.go"
-	timeoutRule          ruleCopy = "allowance in node/sim/pacecheck.go"
-	weightRule           ruleCopy = "checkQuorum in node/sim/liveness.go"
-	payoutRule           ruleCopy = "checkPayouts in node/sim/liveness.go"
+	evidenceRule   ruleCopy = "checkEvidence in node/sim/check.go"
+	signStateLimit ruleCopy = "maxSignStateBytes in node/sim/check.go"
 )
 
 // failRule fails a run in which the nodes differ from the copy of a rule. The advice ends the first line of the message,

@@ -10,7 +10,10 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// Scenario is a network with its parameters, adversaries and faults. RandomScenario derives one from a seed.
+// maxNodes limits a random network, without twins. Most faults are rarer in a larger one.
+const maxNodes = 7
+
+// Scenario is a network with its parameters, adversaries and faults. The tests derive one from each seed.
 type Scenario struct {
 	Seed           uint64
 	Heights        uint64            // number of heights that every honest node must commit
@@ -54,11 +57,10 @@ func (r Range) pick(rng *rand.Rand) time.Duration {
 	return r.From + time.Duration(rng.Int64N(int64(r.To-r.From)+1))
 }
 
-// A node notices that a peer is disconnected at once, after some seconds, or never.
+// A node notices that a peer is disconnected at once, or after some seconds.
 var (
 	promptNotice = Range{0, 20 * time.Millisecond}
 	lateNotice   = Range{500 * time.Millisecond, 3 * time.Second}
-	noNotice     = Range{24 * time.Hour, 24 * time.Hour}
 )
 
 func (s *Scenario) byzantine(i int) bool { return s.Adversaries[i] != nil }
@@ -119,3 +121,7 @@ func (s *Scenario) String() string {
 	}
 	return out.String()
 }
+
+// seeded returns a random source for a seed and a purpose. What is drawn for one purpose
+// does not change the others.
+func seeded(seed, purpose uint64) *rand.Rand { return rand.New(rand.NewPCG(seed, purpose)) }

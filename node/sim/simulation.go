@@ -4,10 +4,8 @@ import (
 	"encoding/binary"
 	"fmt"
 	"io"
-	"math"
 	"math/rand/v2"
 	"reflect"
-	"slices"
 	"time"
 
 	"github.com/posnet/posnet/node/internal/signaturecache"
@@ -39,7 +37,7 @@ type Simulation struct {
 	spammers    int                          // counts the keys of the attacker
 	onCommit    func(*types.Block)           // called for each block of the chain, if not nil
 	onProcess   func(node int, isStart bool) // called for each start and each end of a process, if not nil
-	liveness    *livenessMode                // nil: all faults end
+	liveness    livenessChecker              // nil: all faults end
 
 	chainEvents map[eventQuery][]message.ChainEvent // as the nodes have reported them
 
@@ -48,6 +46,12 @@ type Simulation struct {
 	lastProgress time.Duration // when it changed
 	failure      error
 	counts       Counts
+}
+
+// livenessChecker checks the progress of a network in which some faults never end. The tests implement it.
+type livenessChecker interface {
+	observeSigned(n *node, message types.SignedMessage)
+	checkBlock(block *types.Block, proposers []types.PublicKey)
 }
 
 // Counts are the events of a run on honest nodes. Tests check that the required events still occur.
@@ -87,13 +91,6 @@ func (c *Counts) Add(d Counts) {
 	}
 }
 
-// Result is the result of a run.
-type Result struct {
-	Counts
-	Duration time.Duration // virtual time
-	Err      error         // the broken invariant, or nil
-}
-
 // newSimulation returns a simulation in which nothing is scheduled yet. engineNodes is nil if nodes run
 // the consensus core alone.
 func newSimulation(s *Scenario, engineNodes []Node, trace io.Writer) *Simulation {
@@ -109,49 +106,6 @@ func newSimulation(s *Scenario, engineNodes []Node, trace io.Writer) *Simulation
 		w.nodes = append(w.nodes, newNode(w, i))
 	}
 	return w
-}
-
-// Run runs a scenario to its end. It writes the trace of the run to a writer, unless that is nil.
-func Run(s *Scenario, trace io.Writer) Result {
-	w := newSimulation(s, s.newEngineNodes(), trace)
-	if s.Engines != nil {
-		if err := w.startEngines(); err != nil {
-			w.fail("invalid genesis: %v", err)
-		}
-	}
-	if trace != nil {
-		w.log(s.String())
-	}
-	for _, f := range s.Faults {
-		f.schedule(w)
-	}
-	for _, n := range w.nodes {
-		w.after(w.Start.pick(w.rng), n.start)
-	}
-	w.after(s.HealTime, func() {
-		w.log("all faults are over")
-		w.healHeight = uint64(len(w.checker.chain))
-		if w.liveness != nil {
-			w.liveness.begin()
-		}
-	})
-	if w.failure == nil && s.Engines != nil && s.Engines.drive != nil {
-		s.Engines.drive(w)
-	}
-	for w.failure == nil && !w.done() {
-		if !w.runNext(math.MaxInt64) {
-			w.fail("no event is scheduled")
-		}
-		w.checkProgress()
-	}
-	w.settle()
-	if w.failure == nil {
-		w.checkEnd()
-	}
-	if w.failure != nil {
-		w.log("FAILED: " + w.failure.Error())
-	}
-	return Result{Counts: w.counts, Duration: w.now, Err: w.failure}
 }
 
 // runNext runs the next event, in which the power of a node may fail. It returns false if there is none
@@ -170,37 +124,6 @@ func (w *Simulation) runNext(until time.Duration) (ok bool) {
 	return w.eventQueue.runNext(until)
 }
 
-// checkProgress checks that without faults all honest nodes commit blocks, and all clients
-// get a result for their records.
-func (w *Simulation) checkProgress() {
-	if stall := w.now - max(w.lastProgress, w.HealTime); stall > w.MaxStall && !w.reachedHeights() {
-		w.fail("the slowest honest node has committed nothing for %v without faults: %s", stall, w.nodeStates())
-	}
-	for i, c := range w.clients {
-		if c.pending != nil && w.now-max(c.sentAt, w.HealTime) > w.MaxStall {
-			w.fail("record %s of client %d has no result after %v without faults; its last error: %v%s", c.pending.ID().Short(), i, w.now-c.sentAt, c.lastError, w.nodeStates())
-		}
-	}
-}
-
-func (w *Simulation) done() bool {
-	if w.isOutgrown() {
-		return true
-	}
-	return w.reachedHeights() && !slices.ContainsFunc(w.clients, func(c *client) bool { return c.pending != nil })
-}
-
-// reachedHeights reports whether all faults are over and all honest nodes have committed
-// Scenario.Heights.
-func (w *Simulation) reachedHeights() bool {
-	if w.liveness != nil {
-		return w.liveness.isOver()
-	}
-	return w.now >= w.HealTime && w.progress >= w.Heights
-}
-
-func (w *Simulation) isOutgrown() bool { return w.liveness != nil && w.liveness.outgrown }
-
 // updateProgress determines the height that every honest node has committed.
 func (w *Simulation) updateProgress() {
 	lowest := ^uint64(0)
@@ -214,25 +137,6 @@ func (w *Simulation) updateProgress() {
 	}
 }
 
-// nodeStates describes all nodes, for an error.
-func (w *Simulation) nodeStates() string {
-	out := ""
-	for _, n := range w.nodes {
-		state := "down"
-		if n.up() {
-			state = n.process.String()
-		}
-		if n.outside {
-			state += ", outside the core"
-		}
-		if n.adversary != nil {
-			state += fmt.Sprintf(", adversary %T", n.adversary)
-		}
-		out += fmt.Sprintf("\n  %s: %s", n.name, state)
-	}
-	return out
-}
-
 func (w *Simulation) fail(format string, args ...any) {
 	if w.failure == nil {
 		w.failure = fmt.Errorf(format, args...)
@@ -243,4 +147,10 @@ func (w *Simulation) fail(format string, args ...any) {
 func (w *Simulation) unknownHash() types.Hash {
 	w.hashes++
 	return types.SumHash(binary.BigEndian.AppendUint64([]byte("unknown"), w.hashes))
+}
+
+// eventQuery names the events of one height that match a filter.
+type eventQuery struct {
+	filter int // index in the filters that the tests compare
+	height uint64
 }

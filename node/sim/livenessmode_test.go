@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"context"
 	"slices"
 	"time"
 
@@ -173,4 +174,9 @@ func (m *livenessMode) afterRecovery(call func()) {
 	}
 
 	m.w.after(100*time.Millisecond, func() { m.afterRecovery(call) })
+}
+
+func (p *engineProcess) isVoting() bool {
+	s, err := p.engine.Backend().Status(context.Background())
+	return err == nil && s.Voting
 }

@@ -3,7 +3,6 @@ package sim
 import (
 	"time"
 
-	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -69,14 +68,6 @@ func (n *node) forget() {
 	n.syncsUntilFailure = 0 // only a process can survive a power failure
 	n.clearSignState(n.disk.Open().SignState)
 	n.run()
-}
-
-func (n *node) clearSignState(state store.SignState) {
-	for _, value := range []store.SignValue{store.LastProposal, store.LastVotes, store.LastLock} {
-		if err := state.Save(value, nil); err != nil {
-			n.w.fail("%s cannot clear its double-sign state: %v", n.name, err)
-		}
-	}
 }
 
 // handleMessage drops votes from before it forgot them.

@@ -137,3 +137,6 @@ func (n *node) falseHeight(height uint64) uint64 {
 	}
 	return height
 }
+
+// otherNetwork has the same validators. Its messages are invalid here.
+var otherNetwork = types.SumHash([]byte("another network"))

@@ -8,12 +8,6 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// eventQuery names the events of one height that match a filter.
-type eventQuery struct {
-	filter int // index in eventFilters
-	height uint64
-}
-
 // eventFilters selects all events, and those of a client and a validator with their losses.
 func (w *Simulation) eventFilters() []message.EventFilter {
 	filters := []message.EventFilter{{}}

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"encoding/binary"
 	"fmt"
 	"math/rand/v2"
 	"time"
@@ -8,16 +9,11 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-const (
-	// maxNodes limits a random network, without twins. Most faults are rarer in a larger one.
-	maxNodes = 7
-	// DefaultHeights is long enough for changes of the stakes, and for faults to end.
-	DefaultHeights = 50
-)
+// DefaultHeights is long enough for changes of the stakes, and for faults to end.
+const DefaultHeights = 50
 
-// seeded returns a random source for a seed and a purpose. What is drawn for one purpose
-// does not change the others.
-func seeded(seed, purpose uint64) *rand.Rand { return rand.New(rand.NewPCG(seed, purpose)) }
+// noNotice is the DownNotice of a node that never notices that a peer is disconnected.
+var noNotice = Range{24 * time.Hour, 24 * time.Hour}
 
 // RandomScenario returns the scenario of a seed.
 func RandomScenario(seed, heights uint64) *Scenario {
@@ -178,4 +174,21 @@ func faultFree(seed, heights uint64, n int, engines *Engines) *Scenario {
 	s.Adversaries = make([]Adversary, n)
 	s.Epochs = []Epoch{{From: 1, Set: s.makeSet(stakes)}}
 	return s
+}
+
+// validatorKey returns the public key of a node.
+func (s *Scenario) validatorKey(i int) types.PublicKey {
+	if s.Engines != nil {
+		return s.privateKey("validator", i).Public()
+	}
+	return s.deriveKey("validator", i)
+}
+
+// privateKey derives a key from the seed, a purpose and a number.
+func (s *Scenario) privateKey(purpose string, i int) types.PrivateKey {
+	return types.NewPrivateKey(s.deriveKey(purpose, i))
+}
+
+func (s *Scenario) deriveKey(purpose string, i int) types.PublicKey {
+	return types.PublicKey(types.SumHash([]byte(purpose), binary.BigEndian.AppendUint64(nil, s.Seed), []byte{byte(i)}))
 }
