@@ -8,4 +8,6 @@
 //
 // Nodes may be at different heights. A Network, and Clients that share a [HeightTracker], never read an older
 // state than they have seen.
+//
+// docs/go-client.md shows how to pay exactly once, and how to receive payments.
 package client

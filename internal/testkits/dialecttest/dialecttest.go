@@ -21,7 +21,7 @@ var (
 // All returns the dialects in which clients must reach the same outcomes, by name.
 func All() map[string]Dialect {
 	return map[string]Dialect{
-		"current":    func(frame []byte) []byte { return frame },
+		"current":    unchanged,
 		"scrambled":  withText("lorem ipsum"),
 		"misleading": withText("pool[0].nonce There is no operation"),
 	}
@@ -38,6 +38,13 @@ func withText(text string) Dialect {
 
 // Serve forwards websockets to the node at HOST:PORT until the test ends, and returns its own URL.
 func (d Dialect) Serve(t testing.TB, address string) string {
+	return Relay(t, address, unchanged, d)
+}
+
+func unchanged(frame []byte) []byte { return frame }
+
+// Relay is like Serve, but also edits the requests.
+func Relay(t testing.TB, address string, requests, responses Dialect) string {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		node, response, err := websocket.DefaultDialer.DialContext(r.Context(), "ws://"+address+"/ws", nil)
 		if err != nil {
@@ -52,8 +59,8 @@ func (d Dialect) Serve(t testing.TB, address string) string {
 			return
 		}
 
-		go forward(caller, node, func(frame []byte) []byte { return frame })
-		forward(node, caller, d)
+		go forward(caller, node, requests)
+		forward(node, caller, responses)
 	}))
 	t.Cleanup(server.Close)
 
