@@ -55,7 +55,7 @@ func (r *Reconciler) applyAppEnv(ctx context.Context, s *observedState, out *out
 	out.appEnv = appEnvOutcome{hasFailed: true, retryDelay: backoff.Fail(revision, s.now)}
 	log.FromContext(ctx).Info("ConfigMap for applications not written", "error", err.Error())
 	if backoff.IsLasting() {
-		r.recordEvent(ctx, s.network, "", corev1.EventTypeWarning, eventConfigMapNotWritten,
+		r.events.record(ctx, s.network, "", corev1.EventTypeWarning, eventConfigMapNotWritten,
 			"the network runs, but its ConfigMap for applications is missing or outdated: %v", err)
 	}
 }

@@ -38,11 +38,11 @@ func (r *Reconciler) applyNetwork(ctx context.Context, s *observedState, d *desi
 	r.reportUnseenHosts(ctx, s, h)
 	r.newMover(s, d, out).unlockKeys(ctx) // also during a pause, because only this process has the evidence
 	for _, w := range d.actions.Warnings {
-		r.recordEvent(ctx, s.network, w.Validator, corev1.EventTypeWarning, eventMaintenanceEnding, "%s", w.Message)
+		r.events.record(ctx, s.network, w.Validator, corev1.EventTypeWarning, eventMaintenanceEnding, "%s", w.Message)
 	}
 	for _, name := range d.actions.Remove {
 		if loss, isLossy := d.actions.RemovedBlocks.LossWith(name); isLossy {
-			r.recordEvent(ctx, s.network, name, corev1.EventTypeWarning, converge.EventBlocksLost, "%s", loss)
+			r.events.record(ctx, s.network, name, corev1.EventTypeWarning, converge.EventBlocksLost, "%s", loss)
 		}
 	}
 
@@ -146,7 +146,7 @@ func (r *Reconciler) applyShared(ctx context.Context, s *observedState, d *desir
 func (r *Reconciler) recordRelease(ctx context.Context, s *observedState, d *desiredState, name string) {
 	log.FromContext(ctx).Info("rollout step", "validators", []string{name}, "progress", d.actions.Progress)
 	if name == d.actions.ChainPausedBy {
-		r.recordEvent(ctx, s.network, name, corev1.EventTypeNormal, eventChainPaused,
+		r.events.record(ctx, s.network, name, corev1.EventTypeNormal, eventChainPaused,
 			"restarting %s, which the quorum needs: the chain is halted until it is online", name)
 	}
 }

@@ -47,7 +47,7 @@ func (r *Reconciler) bootstrap(ctx context.Context, observed *observedState, h *
 		s.continuity = r.checkContinuity(ctx, s, out)
 	}
 	h.chain.Observe(s.cluster.view(), s.keys.Genesis, s.keys.HasBlocks)
-	r.recordCreationEvents(ctx, s)
+	r.events.recordCreationEvents(ctx, s)
 
 	return s, out
 }

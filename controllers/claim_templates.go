@@ -55,7 +55,7 @@ func (r *Reconciler) deleteWithoutClaim(ctx context.Context, s *observedState, v
 		return err
 	}
 
-	r.recordEvent(ctx, s.network, validator, corev1.EventTypeNormal, eventChainPaused,
+	r.events.record(ctx, s.network, validator, corev1.EventTypeNormal, eventChainPaused,
 		"restarting %s together with all other nodes of posnet's first release", validator)
 	return r.applier.Delete(ctx, s.cluster.StatefulSets[validator])
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -12,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/log"
+	"sigs.k8s.io/controller-runtime/pkg/recorder"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/conditions"
@@ -20,6 +22,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/statustext"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/internal/protocol/nodestatus"
 )
 
 // Reasons of Events. Conditions that become true are reported with their own reason.
@@ -44,36 +47,43 @@ const (
 	eventHostsUnknown      = "HostsUnknown"
 )
 
-// recordEvent records and logs an Event. An Event about a validator has its StatefulSet as the
+// eventRecorder reports what happens to networks as Events. It neither reads nor writes any other object.
+type eventRecorder struct {
+	recorder recorder.EventRecorder
+}
+
+// record records and logs an Event. An Event about a validator has its StatefulSet as the
 // related object: Events that differ only in their text are merged, and all texts but the first are
 // lost.
-func (r *Reconciler) recordEvent(ctx context.Context, n *v1alpha1.PosNetwork, validator, eventType, reason, format string, args ...any) {
+func (e eventRecorder) record(ctx context.Context, n *v1alpha1.PosNetwork, validator, eventType, reason, format string, args ...any) {
 	note := statustext.EventNote(fmt.Sprintf(format, args...))
 	var related runtime.Object
 	if validator != "" {
 		related = &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: n.Namespace, Name: resources.StatefulSetName(n.Name, validator)}}
 	}
-	r.events.Eventf(n, related, eventType, reason, "Reconcile", "%s", note)
+	e.recorder.Eventf(n, related, eventType, reason, "Reconcile", "%s", note)
 	log.FromContext(ctx).Info("event recorded", "reason", reason, "note", note)
 }
 
 // recordCreationEvents reports a genesis and keys that were created by this reconcile.
-func (r *Reconciler) recordCreationEvents(ctx context.Context, s *observedState) {
+func (e eventRecorder) recordCreationEvents(ctx context.Context, s *observedState) {
 	if g := s.keys.Genesis; s.keys.IsNew {
-		r.recordEvent(ctx, s.network, "", corev1.EventTypeNormal, eventCreated, "created with %d validators and genesis %s", len(g.Validators), g.Network())
+		e.record(ctx, s.network, "", corev1.EventTypeNormal, eventCreated,
+			"created with %d validators and genesis %s", len(g.Validators), g.Network())
 	}
 	for _, name := range s.keys.Replaced {
-		r.recordEvent(ctx, s.network, name, corev1.EventTypeNormal, eventKeysReplaced, "validator %s has new keys, with the public key %s", name, s.keys.PublicKeys[name].Sign)
+		e.record(ctx, s.network, name, corev1.EventTypeNormal, eventKeysReplaced,
+			"validator %s has new keys, with the public key %s", name, s.keys.PublicKeys[name].Sign)
 	}
 }
 
 // recordStatusEvents reports the differences between the previous status and the one that was just
 // written. Moves concentrate the stake until the last new host has joined, which is no reason for a Warning.
-func (r *Reconciler) recordStatusEvents(ctx context.Context, s *observedState, now *v1alpha1.PosNetwork) {
-	r.recordResetEvent(ctx, s.stored.decoded.Status, now)
-	r.recordLimitEvents(ctx, s, now)
-	r.recordChainEvents(ctx, s, now)
-	r.recordValidatorEvents(ctx, s.network, now)
+func (e eventRecorder) recordStatusEvents(ctx context.Context, s *observedState, now *v1alpha1.PosNetwork) {
+	e.recordResetEvent(ctx, s.stored.decoded.Status, now)
+	e.recordLimitEvents(ctx, s, now)
+	e.recordChainEvents(ctx, s, now)
+	e.recordValidatorEvents(ctx, s.network, now)
 
 	watched := []string{v1alpha1.ConditionStalled, v1alpha1.ConditionDegraded, v1alpha1.ConditionDrainBlocked}
 	if hasMoved := s.replacesOnDrain && hasChangedHost(s.network.Status, now.Status); !hasMoved {
@@ -81,27 +91,27 @@ func (r *Reconciler) recordStatusEvents(ctx context.Context, s *observedState, n
 	}
 	for _, condition := range watched {
 		if c := findNews(s.network, now, condition); c != nil && !isExpected(s.network.Status, now.Status, c) {
-			r.recordEvent(ctx, now, "", corev1.EventTypeWarning, c.Reason, "%s", c.Message)
+			e.record(ctx, now, "", corev1.EventTypeWarning, c.Reason, "%s", c.Message)
 		}
 	}
 	if c := newlyTrue(s.network, now, v1alpha1.ConditionDiverged); c != nil {
-		r.recordEvent(ctx, now, "", corev1.EventTypeWarning, v1alpha1.ConditionDiverged, "%s", c.Message)
+		e.record(ctx, now, "", corev1.EventTypeWarning, v1alpha1.ConditionDiverged, "%s", c.Message)
 	}
 }
 
-func (r *Reconciler) recordResetEvent(ctx context.Context, before v1alpha1.PosNetworkStatus, now *v1alpha1.PosNetwork) {
+func (e eventRecorder) recordResetEvent(ctx context.Context, before v1alpha1.PosNetworkStatus, now *v1alpha1.PosNetwork) {
 	switch request := now.Status.Reset; {
 	case request == nil, ptr.Equal(before.Reset, request):
 	case request.State == v1alpha1.ResetRunning:
-		r.recordEvent(ctx, now, "", corev1.EventTypeNormal, eventReset,
+		e.record(ctx, now, "", corev1.EventTypeNormal, eventReset,
 			"the chain %s ends at a height of at least %d, and the new one has the id %s", request.NetworkID, before.Height, now.Status.NetworkID)
 	case request.State == v1alpha1.ResetIgnored, request.State == v1alpha1.ResetComplete && request.NetworkID == now.Status.NetworkID:
-		r.recordEvent(ctx, now, "", corev1.EventTypeWarning, eventResetIgnored, "%s", request.Message)
+		e.record(ctx, now, "", corev1.EventTypeWarning, eventResetIgnored, "%s", request.Message)
 	}
 }
 
 // recordLimitEvents reports the limits from which a network of an earlier release is exempt: at the upgrade, and at each edit.
-func (r *Reconciler) recordLimitEvents(ctx context.Context, s *observedState, now *v1alpha1.PosNetwork) {
+func (e eventRecorder) recordLimitEvents(ctx context.Context, s *observedState, now *v1alpha1.PosNetwork) {
 	before := s.network.Status
 	isReported := before.Accepted != nil && before.ObservedGeneration == now.Status.ObservedGeneration
 	if isReported || len(s.specErrors) > 0 {
@@ -109,7 +119,7 @@ func (r *Reconciler) recordLimitEvents(ctx context.Context, s *observedState, no
 	}
 
 	for _, w := range speclimits.Warnings(&now.Spec) {
-		r.recordEvent(ctx, now, "", corev1.EventTypeWarning, w.Reason, "%s", w.Message)
+		e.record(ctx, now, "", corev1.EventTypeWarning, w.Reason, "%s", w.Message)
 	}
 }
 
@@ -180,21 +190,21 @@ func wasRestarting(previous v1alpha1.PosNetworkStatus) bool {
 	return wasOffline || meta.IsStatusConditionTrue(previous.Conditions, v1alpha1.ConditionProgressing)
 }
 
-func (r *Reconciler) recordChainEvents(ctx context.Context, s *observedState, now *v1alpha1.PosNetwork) {
+func (e eventRecorder) recordChainEvents(ctx context.Context, s *observedState, now *v1alpha1.PosNetwork) {
 	before, after := s.network.Status, now.Status
-	for _, e := range converge.ChainEvents(before, after) {
+	for _, event := range converge.ChainEvents(before, after) {
 		eventType := corev1.EventTypeNormal
-		if e.IsWarning {
+		if event.IsWarning {
 			eventType = corev1.EventTypeWarning
 		}
-		r.recordEvent(ctx, now, "", eventType, e.Reason, "%s", e.Message)
+		e.record(ctx, now, "", eventType, event.Reason, "%s", event.Message)
 	}
 
-	r.recordContinuityEvent(ctx, s.network, now)
+	e.recordContinuityEvent(ctx, s.network, now)
 }
 
 // recordContinuityEvent reports what the blocks have shown about a chain.
-func (r *Reconciler) recordContinuityEvent(ctx context.Context, old, now *v1alpha1.PosNetwork) {
+func (e eventRecorder) recordContinuityEvent(ctx context.Context, old, now *v1alpha1.PosNetwork) {
 	before := meta.FindStatusCondition(old.Status.Conditions, v1alpha1.ConditionChainLost)
 	after := meta.FindStatusCondition(now.Status.Conditions, v1alpha1.ConditionChainLost)
 	if after == nil || (before != nil && before.Reason == after.Reason) {
@@ -202,10 +212,10 @@ func (r *Reconciler) recordContinuityEvent(ctx context.Context, old, now *v1alph
 	}
 
 	if after.Reason == string(lifecycle.ChainLost) {
-		r.recordEvent(ctx, now, "", corev1.EventTypeWarning, after.Reason, "%s", after.Message)
+		e.record(ctx, now, "", corev1.EventTypeWarning, after.Reason, "%s", after.Message)
 	}
 	if after.Reason == string(lifecycle.ChainContinued) {
-		r.recordEvent(ctx, now, "", corev1.EventTypeNormal, after.Reason,
+		e.record(ctx, now, "", corev1.EventTypeNormal, after.Reason,
 			"the network continues the chain of an earlier network with the same name from height %d", now.Status.Height)
 	}
 }
@@ -219,7 +229,7 @@ func reportedStake(v v1alpha1.ValidatorStatus) int64 {
 }
 
 // recordValidatorEvents reports changes of stakes, penalties and equivocations.
-func (r *Reconciler) recordValidatorEvents(ctx context.Context, old, now *v1alpha1.PosNetwork) {
+func (e eventRecorder) recordValidatorEvents(ctx context.Context, old, now *v1alpha1.PosNetwork) {
 	before := map[string]v1alpha1.ValidatorStatus{}
 	for _, v := range old.Status.ValidatorStatuses {
 		before[v.Name] = v
@@ -233,10 +243,10 @@ func (r *Reconciler) recordValidatorEvents(ctx context.Context, old, now *v1alph
 	}
 	for _, v := range validators {
 		record := func(eventType, reason, format string, args ...any) {
-			r.recordEvent(ctx, now, v.Name, eventType, reason, format, args...)
+			e.record(ctx, now, v.Name, eventType, reason, format, args...)
 		}
 		o, isKnown := before[v.Name]
-		r.recordPenalties(ctx, now, o, v)
+		e.recordPenalties(ctx, now, o, v)
 
 		was := reportedStake(o)
 		is := reportedStake(v)
@@ -252,5 +262,44 @@ func (r *Reconciler) recordValidatorEvents(ctx context.Context, old, now *v1alph
 		if isKnown && v.Evidence > o.Evidence {
 			record(corev1.EventTypeWarning, eventEquivocation, "validator %s has signed conflicting votes, %d times in total", v.Name, v.Evidence)
 		}
+	}
+}
+
+// recordPenalties reports what has happened to a validator between two statuses.
+func (e eventRecorder) recordPenalties(ctx context.Context, n *v1alpha1.PosNetwork, old, now v1alpha1.ValidatorStatus) {
+	record := func(eventType, reason, format string, args ...any) {
+		e.record(ctx, n, now.Name, eventType, reason, "validator "+now.Name+" "+format, args...)
+	}
+
+	if lost := now.Staking.Slashed - old.Staking.Slashed; lost > 0 && old.Staking.State != "" {
+		record(corev1.EventTypeWarning, eventSlashed, "and its delegators have lost %d tokens", lost)
+	}
+
+	switch state := now.Staking.State; {
+	case state == old.Staking.State:
+	case state == v1alpha1.ValidatorJailed:
+		record(corev1.EventTypeWarning, eventJailed,
+			"has signed too few blocks, and is jailed until height %d", now.Staking.JailedUntil)
+	case state == v1alpha1.ValidatorBanned && now.Stake > 0:
+		record(corev1.EventTypeWarning, eventBanned, "is banned for double signing: %s", nodestatus.PenaltyRemedy)
+	case state == v1alpha1.ValidatorActive && old.Staking.State == v1alpha1.ValidatorJailed:
+		record(corev1.EventTypeNormal, eventUnjailed, "has returned from jail")
+	}
+}
+
+// recordDataRetained reports the data of a deleted network that the garbage collector does not delete.
+func (e eventRecorder) recordDataRetained(ctx context.Context, cluster *clusterState) {
+	n := cluster.network
+	retained, missing := cluster.view().Retained()
+
+	switch command := statustext.DeleteRetainedCommand(n.Namespace, n.Name); {
+	case len(missing) == 0:
+		e.record(ctx, n, "", corev1.EventTypeNormal, eventDataRetained,
+			"the volumes, keys and genesis of the deleted network are retained: "+
+				"a network with the same name continues its chain. To delete them, run: %s", command)
+	case len(retained) > 0:
+		e.record(ctx, n, "", corev1.EventTypeWarning, eventDataRetained,
+			"only a part of the deleted network is retained. To delete it, run: %s. Missing: %s",
+			command, strings.Join(missing, ", "))
 	}
 }

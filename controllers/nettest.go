@@ -16,7 +16,7 @@ import (
 func newTestRunner(r *Reconciler) *nettest.Runner {
 	return &nettest.Runner{
 		Clock: r.clock, Client: r.client, APIReader: r.apiReader, Applier: r.applier,
-		Events: r.events, Verdicts: testVerdicts, ForbiddenLabels: r.forbiddenLabels,
+		Events: r.events.recorder, Verdicts: testVerdicts, ForbiddenLabels: r.forbiddenLabels,
 		LoadObjects: r.loadObjects, PodAddress: r.podAddress, PodIssue: health.StatusIssue, JobFailure: r.eventLookup.jobFailure,
 	}
 }

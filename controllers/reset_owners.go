@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	apitypes "k8s.io/apimachinery/pkg/types"
@@ -65,7 +66,7 @@ func (r resetter) withdraw(ctx context.Context) error {
 	}
 
 	const format = "the chain stays, because the reset that a command or Job has requested did not begin within %.0f minutes: %s"
-	r.warn(eventResetWithdrawn, fmt.Sprintf(format, reset.CommandTimeout.Minutes(), cause))
+	r.events.record(ctx, r.state.network, "", corev1.EventTypeWarning, eventResetWithdrawn, format, reset.CommandTimeout.Minutes(), cause)
 
 	return nil
 }

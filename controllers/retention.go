@@ -4,15 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	apitypes "k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/internal/statustext"
 )
 
 // retainData removes a network with the policy Retain, and its StatefulSets, from the owners of its data. It changes
@@ -53,27 +50,10 @@ func (r *Reconciler) finishDeletion(ctx context.Context, name client.ObjectKey, 
 
 	cleanup := h.chain.AfterDeletion(cluster.view(), r.monitor.Snapshot(name))
 	if cleanup.KeepsData {
-		r.recordDataRetained(ctx, cluster)
+		r.events.recordDataRetained(ctx, cluster)
 	}
 	for _, o := range cleanup.Delete {
 		err = errors.Join(err, r.applier.Delete(ctx, o))
 	}
 	return cleanup.IsDone, err
-}
-
-// recordDataRetained reports the data of a deleted network that the garbage collector does not delete.
-func (r *Reconciler) recordDataRetained(ctx context.Context, cluster *clusterState) {
-	n := cluster.network
-	retained, missing := cluster.view().Retained()
-
-	switch command := statustext.DeleteRetainedCommand(n.Namespace, n.Name); {
-	case len(missing) == 0:
-		r.recordEvent(ctx, n, "", corev1.EventTypeNormal, eventDataRetained,
-			"the volumes, keys and genesis of the deleted network are retained: "+
-				"a network with the same name continues its chain. To delete them, run: %s", command)
-	case len(retained) > 0:
-		r.recordEvent(ctx, n, "", corev1.EventTypeWarning, eventDataRetained,
-			"only a part of the deleted network is retained. To delete it, run: %s. Missing: %s",
-			command, strings.Join(missing, ", "))
-	}
 }
