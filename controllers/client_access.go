@@ -24,11 +24,11 @@ const operatorName = "posnet-operator"
 //     can name those clients.
 //
 // posnet's own pods always reach the API.
-func (r *Reconciler) restrictClients(n *v1alpha1.PosNetwork, objects []resources.Object) {
+func (b *objectBuilder) restrictClients(n *v1alpha1.PosNetwork, objects []resources.Object) {
 	peers := n.Spec.API.NetworkPolicyPeers
 	isDefault := len(peers) == 0
 	if isDefault {
-		if hasOutsideClients := n.Spec.API.Service.IsExposed() || r.namespace == ""; hasOutsideClients {
+		if hasOutsideClients := n.Spec.API.Service.IsExposed() || b.namespace == ""; hasOutsideClients {
 			return
 		}
 		peers = []networkingv1.NetworkPolicyPeer{{PodSelector: &metav1.LabelSelector{}}}
@@ -40,7 +40,7 @@ func (r *Reconciler) restrictClients(n *v1alpha1.PosNetwork, objects []resources
 			continue
 		}
 
-		added := []networkingv1.NetworkPolicyIngressRule{{From: r.ownClients(n), Ports: tcpPort(resources.PortAPI)}}
+		added := []networkingv1.NetworkPolicyIngressRule{{From: b.ownClients(n), Ports: tcpPort(resources.PortAPI)}}
 		for i := range policy.Spec.Ingress {
 			rule := &policy.Spec.Ingress[i]
 			if len(rule.From) > 0 {
@@ -57,15 +57,15 @@ func (r *Reconciler) restrictClients(n *v1alpha1.PosNetwork, objects []resources
 }
 
 // ownClients returns the load generators of a network, and the operator, which polls the nodes and takes snapshots.
-func (r *Reconciler) ownClients(n *v1alpha1.PosNetwork) []networkingv1.NetworkPolicyPeer {
+func (b *objectBuilder) ownClients(n *v1alpha1.PosNetwork) []networkingv1.NetworkPolicyPeer {
 	load := map[string]string{resources.LabelNetwork: n.Name, resources.LabelComponent: "load"}
 	clients := []networkingv1.NetworkPolicyPeer{{PodSelector: &metav1.LabelSelector{MatchLabels: load}}}
-	if r.namespace == "" {
+	if b.namespace == "" {
 		return clients
 	}
 
 	return append(clients, networkingv1.NetworkPolicyPeer{
-		NamespaceSelector: &metav1.LabelSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: r.namespace}},
+		NamespaceSelector: &metav1.LabelSelector{MatchLabels: map[string]string{corev1.LabelMetadataName: b.namespace}},
 		PodSelector:       &metav1.LabelSelector{MatchLabels: map[string]string{resources.LabelName: operatorName}},
 	})
 }

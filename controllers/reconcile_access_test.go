@@ -38,7 +38,7 @@ func TestAdmittedClients(t *testing.T) {
 		"a list and a port":     {v1alpha1.API{NetworkPolicyPeers: wallets, Service: nodePort}, system, nil, nil, api},
 	} {
 		c := newMemoryCluster(t, v1alpha1.DeleteVolumes)
-		c.reconciler.namespace = tt.operatorNamespace
+		c.reconciler.builder.namespace = tt.operatorNamespace
 		c.edit(func(s *v1alpha1.PosNetworkSpec) {
 			s.API = tt.api
 			s.Console.Enabled = true

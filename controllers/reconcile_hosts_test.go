@@ -101,7 +101,7 @@ func TestBudgetsFollowTheirSwitches(t *testing.T) {
 		c := newRunningCluster(t, v1alpha1.DeleteVolumes)
 
 		for _, tt := range []struct{ byOwner, byAdministrator bool }{{false, true}, {true, true}, {true, false}} {
-			c.reconciler.noDisruptionBudgets = !tt.byAdministrator
+			c.reconciler.builder.noDisruptionBudgets = !tt.byAdministrator
 			c.edit(func(s *v1alpha1.PosNetworkSpec) {
 				s.Paused = isPaused
 				s.Disruption.PodDisruptionBudgets = &tt.byOwner

@@ -165,7 +165,7 @@ var moveScenarios = []inputScenario{
 		start: newHostedCluster,
 		needs: []string{"LacksBudgets"},
 		run: func(c *memoryCluster) {
-			c.reconciler.noDisruptionBudgets = true
+			c.reconciler.builder.noDisruptionBudgets = true
 			c.drainD()
 			c.reconcile()
 			c.wantWarning("VolumeAtRisk", "host-d")

@@ -147,7 +147,7 @@ func TestReplacedPodThatStillSeemsReadyIsNotUnreachable(t *testing.T) {
 func TestAdviceForUnreachablePodsDependsOnWhereTheOperatorRuns(t *testing.T) {
 	for _, namespace := range []string{"", "posnet-system"} {
 		c := newQuietCluster(t)
-		c.reconciler.namespace = namespace
+		c.reconciler.builder.namespace = namespace
 		c.advance(time.Minute)
 
 		validators := []string{"a", "b", "c", "d"}

@@ -26,7 +26,7 @@ func TestMoveOfReleaseIsCompleted(t *testing.T) {
 	releasetest.Run(t, "move", func(t *testing.T, fixture string) {
 		c := newReleasedCluster(t, fixture)
 		c.clock.SetTime(get(c, claim, &corev1.PersistentVolumeClaim{}).DeletionTimestamp.Add(time.Minute))
-		c.reconciler.image += "-upgraded" // so a rollout competes with the move
+		c.reconciler.builder.image += "-upgraded" // so a rollout competes with the move
 		released := c.network().Status
 
 		c.reconcile()
