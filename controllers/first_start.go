@@ -37,28 +37,28 @@ func (u *unusedKeys) add(validator string, key types.PublicKey) {
 // The operator adds only unused keys. A missing key is always safe: its node waits for its peers. The list is patched
 // with a lock instead of being applied, so that an outdated cache neither restores a key nor removes one that a user
 // has added.
-func (r *Reconciler) applyFirstStart(ctx context.Context, s *observedState, d *desiredState, out *outcome) bool {
+func (w objectWriter) applyFirstStart(ctx context.Context) bool {
 	list := lifecycle.FirstStart{
-		Cluster: s.cluster.view(), Nodes: d.topology.Nodes, Poll: s.nodes,
-		Unused: r.historyOf(s.network).unusedKeys, IsWiped: s.test.Wipes,
+		Cluster: w.state.cluster.view(), Nodes: w.desired.topology.Nodes, Poll: w.state.nodes,
+		Unused: w.unusedKeys, IsWiped: w.state.test.Wipes,
 	}
 	hasUnused := list.HasUnused()
 
-	live := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: resources.PeersName(s.network.Name)}}
-	cached := find[*corev1.ConfigMap](s.cluster, live.Name)
+	live := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: resources.PeersName(w.state.network.Name)}}
+	cached := find[*corev1.ConfigMap](w.state.cluster, live.Name)
 	if !hasUnused && (cached == nil || cached.Data[config.FirstStartFile] == string(config.FirstStart{}.Encode())) {
 		return true
 	}
 
-	if exists, err := s.cluster.get(ctx, r.apiReader, live); !exists || !metav1.IsControlledBy(live, s.network) {
-		return out.recordError(err) && !hasUnused // the attempt to apply the ConfigMap has recorded why it is missing
+	if exists, err := w.state.cluster.get(ctx, w.apiReader, live); !exists || !metav1.IsControlledBy(live, w.state.network) {
+		return w.out.recordError(err) && !hasUnused // the attempt to apply the ConfigMap has recorded why it is missing
 	}
 	listed, err := readFirstStart(live)
-	if !out.recordError(err) {
+	if !w.out.recordError(err) {
 		return false
 	}
 
-	return out.recordError(r.writeFirstStart(ctx, live, list.Next(listed)))
+	return w.out.recordError(w.writeFirstStart(ctx, live, list.Next(listed)))
 }
 
 // readFirstStart returns the list in the ConfigMap of the peers. The error is a conditions.Issue.
@@ -77,25 +77,25 @@ func readFirstStart(peers *corev1.ConfigMap) (list config.FirstStart, err error)
 
 // clearRestoredFirstStart empties the list of a restored ConfigMap, whose keys may have signed since the backup.
 // It must succeed before the network adopts the ConfigMap: only the missing owner shows that it was restored.
-func (r *Reconciler) clearRestoredFirstStart(ctx context.Context, s *observedState) error {
-	key := client.ObjectKey{Namespace: s.network.Namespace, Name: resources.PeersName(s.network.Name)}
-	if cached := find[*corev1.ConfigMap](s.cluster, key.Name); cached != nil && metav1.IsControlledBy(cached, s.network) {
+func (w objectWriter) clearRestoredFirstStart(ctx context.Context) error {
+	key := client.ObjectKey{Namespace: w.state.network.Namespace, Name: resources.PeersName(w.state.network.Name)}
+	if cached := find[*corev1.ConfigMap](w.state.cluster, key.Name); cached != nil && metav1.IsControlledBy(cached, w.state.network) {
 		return nil
 	}
 
 	live := &corev1.ConfigMap{}
-	if err := r.apiReader.Get(ctx, key, live); err != nil {
+	if err := w.apiReader.Get(ctx, key, live); err != nil {
 		return client.IgnoreNotFound(err)
 	}
-	if !lifecycle.IsRestored(s.network, live) {
+	if !lifecycle.IsRestored(w.state.network, live) {
 		return nil
 	}
 
 	// The faults of the backup have ended. Their key has another manager now, so that applying would not remove it.
-	return r.writeFirstStart(ctx, live, config.FirstStart{}, faultfile.Name)
+	return w.writeFirstStart(ctx, live, config.FirstStart{}, faultfile.Name)
 }
 
-func (r *Reconciler) writeFirstStart(ctx context.Context, live *corev1.ConfigMap, list config.FirstStart, removed ...string) error {
+func (w objectWriter) writeFirstStart(ctx context.Context, live *corev1.ConfigMap, list config.FirstStart, removed ...string) error {
 	updated := live.DeepCopy()
 	updated.Data = map[string]string{}
 	maps.Copy(updated.Data, live.Data)
@@ -107,7 +107,7 @@ func (r *Reconciler) writeFirstStart(ctx context.Context, live *corev1.ConfigMap
 	if maps.Equal(updated.Data, live.Data) {
 		return nil
 	}
-	return r.applier.Patch(ctx, updated, client.MergeFromWithOptions(live, client.MergeFromWithOptimisticLock{}))
+	return w.applier.Patch(ctx, updated, client.MergeFromWithOptions(live, client.MergeFromWithOptimisticLock{}))
 }
 
 // votingIssues reports validators that wait for their peers, because they have lost their double-sign state.

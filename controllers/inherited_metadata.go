@@ -16,23 +16,23 @@ import (
 
 // inheritMetadata updates spec.inheritedMetadata on the objects that the applier does not write: pods, and those that
 // remain of earlier validators and revisions. Their other entries take precedence, such as those of a pod template.
-func (r *Reconciler) inheritMetadata(ctx context.Context, s *observedState, d *desiredState, out *outcome) {
-	objects := s.cluster.view().Except(d.objects.All())
-	for _, pod := range s.cluster.Pods {
+func (w objectWriter) inheritMetadata(ctx context.Context) {
+	objects := w.state.cluster.view().Except(w.desired.objects.All())
+	for _, pod := range w.state.cluster.Pods {
 		objects = append(objects, pod)
 	}
 
 	for _, live := range objects {
 		updated := live.DeepCopyObject().(client.Object)
 		inherit.Remove(updated)
-		inherit.Add(updated, s.network.Spec.InheritedMetadata, updated)
+		inherit.Add(updated, w.state.network.Spec.InheritedMetadata, updated)
 		if !live.GetDeletionTimestamp().IsZero() || hasSameEntries(updated, live) {
 			continue
 		}
 
-		err := r.applier.Patch(ctx, updated, client.MergeFromWithOptions(live, client.MergeFromWithOptimisticLock{}))
+		err := w.applier.Patch(ctx, updated, client.MergeFromWithOptions(live, client.MergeFromWithOptimisticLock{}))
 		if !apierrors.IsConflict(err) { // the update of the cache triggers another reconcile
-			out.recordError(client.IgnoreNotFound(err))
+			w.out.recordError(client.IgnoreNotFound(err))
 		}
 	}
 }

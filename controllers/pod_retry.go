@@ -18,16 +18,18 @@ const annotationRetry = "posnet.dev/retry"
 // retryMissingPods makes the StatefulSet controller try again to create pods, once per requeueInterval. After a rejection,
 // it backs off for up to 1000 s and does not notice that a quota or policy has changed. But it handles each change of a
 // StatefulSet at once.
-func (r *Reconciler) retryMissingPods(ctx context.Context, s *observedState, out *outcome) {
-	now := s.now.Truncate(requeueInterval).UTC().Format(time.RFC3339)
+func (w objectWriter) retryMissingPods(ctx context.Context) {
+	now := w.state.now.Truncate(requeueInterval).UTC().Format(time.RFC3339)
 
-	for _, validator := range slices.Sorted(maps.Keys(s.podMissingSince)) {
-		set, since := s.cluster.StatefulSets[validator], s.podMissingSince[validator]
-		if set == nil || !metav1.IsControlledBy(set, s.network) || s.now.Sub(since) < gracePeriod || set.Annotations[annotationRetry] == now {
+	for _, validator := range slices.Sorted(maps.Keys(w.state.podMissingSince)) {
+		set, since := w.state.cluster.StatefulSets[validator], w.state.podMissingSince[validator]
+		isOwn := set != nil && metav1.IsControlledBy(set, w.state.network)
+		isOverdue := w.state.now.Sub(since) >= gracePeriod
+		if !isOwn || !isOverdue || set.Annotations[annotationRetry] == now {
 			continue
 		}
 
 		patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q}}}`, annotationRetry, now)
-		out.recordError(client.IgnoreNotFound(r.applier.Patch(ctx, set, client.RawPatch(apitypes.MergePatchType, patch))))
+		w.out.recordError(client.IgnoreNotFound(w.applier.Patch(ctx, set, client.RawPatch(apitypes.MergePatchType, patch))))
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/controllers/apply"
 )
 
 // retainData removes a network with the policy Retain, and its StatefulSets, from the owners of its data. It changes
@@ -19,12 +20,12 @@ func (r *Reconciler) retainData(ctx context.Context, s *observedState, out *outc
 
 	var err error
 	for _, o := range data {
-		err = errors.Join(err, r.removeOwner(ctx, o, s.network))
+		err = errors.Join(err, removeOwner(ctx, r.applier, o, s.network))
 	}
 	out.isRetentionPending = !out.recordError(err)
 
 	for _, validator := range validators {
-		if done, err := r.releaseClaim(ctx, s, validator); !out.recordError(err) || !done {
+		if done, err := releaseClaim(ctx, r.applier, s, validator); !out.recordError(err) || !done {
 			out.isRetentionPending = true
 			out.progress = append(out.progress, "retaining the volume of "+validator)
 		}
@@ -32,9 +33,9 @@ func (r *Reconciler) retainData(ctx context.Context, s *observedState, out *outc
 }
 
 // removeOwner removes one owner reference, and cannot conflict with other changes of the object.
-func (r *Reconciler) removeOwner(ctx context.Context, o, owner client.Object) error {
+func removeOwner(ctx context.Context, applier *apply.Applier, o, owner client.Object) error {
 	text := fmt.Appendf(nil, `{"metadata":{"ownerReferences":[{"$patch":"delete","uid":%q}]}}`, owner.GetUID())
-	return client.IgnoreNotFound(r.applier.Patch(ctx, o, client.RawPatch(apitypes.StrategicMergePatchType, text)))
+	return client.IgnoreNotFound(applier.Patch(ctx, o, client.RawPatch(apitypes.StrategicMergePatchType, text)))
 }
 
 // finishDeletion deletes the data of a deleted network whose chain is empty, and reports data that remains. It

@@ -23,7 +23,7 @@ func TestPinnedImageMustShowThatItRunsTheNextChain(t *testing.T) {
 		"a later one":                  {network: pinned, nodes: []node{online(pinned, "v0.10.0-rc1")}},
 		"a build without a number":     {network: pinned, nodes: []node{online(pinned, "dev")}},
 		"an old release":               {network: pinned, nodes: []node{online(pinned, "0.7.9")}, waits: true},
-		"an old canary":                {validator: pinned, nodes: []node{online(operator, "0.9.0"), online(pinned, "v0.1.0")}, waits: true},
+		"a canary":                     {validator: pinned, nodes: []node{online(other, "0.9.0"), online(pinned, "v0.1.0")}, waits: true},
 		"one tag with two releases":    {network: pinned, nodes: []node{online(pinned, "0.9.0"), online(pinned, "0.1.0")}, waits: true},
 		"an old node that is down":     {network: pinned, nodes: []node{offline(pinned, "0.1.0")}, waits: true},
 		"an old node that has no pod":  {network: pinned, nodes: []node{offline("", "0.1.0")}, waits: true},
