@@ -112,7 +112,7 @@ func backfill(t *testing.T, made *testchain.Chain, dir string, from, below uint6
 
 	data, err := store.Open(dir, store.Identity{Network: made.Genesis.Network(), Validator: made.Genesis.Validators[0].Key}, nil)
 	if err == nil {
-		err = errors.Join(data.Store.(store.Backfiller).Prepend(blocks...), data.Close())
+		err = errors.Join(data.Store.Prepend(blocks...), data.Close())
 	}
 	if err != nil {
 		t.Fatal(err)

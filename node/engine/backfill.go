@@ -14,7 +14,6 @@ import (
 	"github.com/posnet/posnet/node/peers"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/statesync"
-	"github.com/posnet/posnet/node/store"
 )
 
 const (
@@ -30,7 +29,7 @@ const (
 //
 // Only maintenance may call step and mayContinueWithoutPause. The other methods are safe for concurrent use.
 type backfiller struct {
-	fetcher *backfill.Fetcher // nil if the store cannot take old blocks
+	fetcher *backfill.Fetcher
 
 	auditor   *fairness.Auditor
 	hasGuests bool // then the participants of a backfilled draw are unknown
@@ -57,13 +56,8 @@ func (e *Engine) newBackfiller() (*backfiller, error) {
 	}
 	b.auditor.Reset(firstExecuted)
 
-	db, ok := o.Data.Store.(store.Backfiller)
-	if !ok {
-		return b, nil
-	}
-
 	b.fetcher, err = backfill.New(backfill.Config{
-		Genesis: o.Genesis, Store: db, Retention: e.pruner, Links: o.Links, Peers: e.peers, Clock: e.clock, Logger: e.log,
+		Genesis: o.Genesis, Store: o.Data.Store, Retention: e.pruner, Links: o.Links, Peers: e.peers, Clock: e.clock, Logger: e.log,
 		IsCatchingUp: b.isCatchingUp, IsDeciding: b.isDeciding, IsConnecting: b.isConnecting, OnDraws: b.auditDraws,
 		Wake: func() { e.maintenance.wake() }, OnInvalid: e.metrics.invalidMessages.Inc,
 		OnStored: func(blocks int) {
@@ -106,48 +100,29 @@ func (b *backfiller) isConnecting() bool {
 func (b *backfiller) isDeciding() bool { return !b.admission.DecidingSince().IsZero() }
 
 // step reports whether there was any work. An error is fatal.
-func (b *backfiller) step() (bool, error) {
-	if b.fetcher == nil {
-		return false, nil
-	}
-	return b.fetcher.Step()
-}
+func (b *backfiller) step() (bool, error) { return b.fetcher.Step() }
 
 // mayContinueWithoutPause reports whether old blocks are being stored while the validators decide on no new one. A
 // replacement of nodes waits for those blocks.
 func (b *backfiller) mayContinueWithoutPause() bool {
-	return b.fetcher != nil && b.fetcher.WasBusy() && !b.isDeciding()
+	return b.fetcher.WasBusy() && !b.isDeciding()
 }
 
-func (b *backfiller) firstProvenHeight() uint64 {
-	if b.fetcher == nil {
-		return b.chain.EarliestHeight()
-	}
-	return b.fetcher.FirstProvenHeight()
-}
+func (b *backfiller) firstProvenHeight() uint64 { return b.fetcher.FirstProvenHeight() }
 
 // addProgress adds the progress of backfill to a status.
 func (b *backfiller) addProgress(s *message.Status) {
-	if b.fetcher == nil {
-		return
-	}
-
 	progress, earliest := b.fetcher.Status()
 	s.Backfill = &progress
 	s.EarliestHeight = min(earliest, s.Height+1) // a snapshot can have been installed meanwhile
 }
 
 func (b *backfiller) remainingBlocks() uint64 {
-	if b.fetcher == nil {
-		return 0
-	}
-
 	progress, _ := b.fetcher.Status()
 	return progress.Remaining
 }
 
 // WillHave reports whether the node is fetching a block or its draw, or has just got it.
 func (b *Backend) WillHave(height uint64, isDraw bool) bool {
-	fetcher := b.engine.backfill.fetcher
-	return fetcher != nil && fetcher.WillHave(pruned.Missing{Height: height, IsDraw: isDraw})
+	return b.engine.backfill.fetcher.WillHave(pruned.Missing{Height: height, IsDraw: isDraw})
 }

@@ -113,9 +113,7 @@ func (e *Engine) start() {
 func (e *Engine) tick() {
 	e.blockSync.Poll()
 	e.stateSync.Poll()
-	if e.backfill.fetcher != nil {
-		e.backfill.fetcher.Poll()
-	}
+	e.backfill.fetcher.Poll()
 	e.voting.Check()
 	e.voting.Explain()
 	e.peering.ReportMissingLinks()

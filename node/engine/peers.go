@@ -42,9 +42,7 @@ func (e *Engine) LinkDown(peer types.PublicKey) {
 	e.peers.Disconnect(peer)
 	e.voters.OnDisconnect(peer)
 	e.peering.Dropped.OnDisconnect(peer)
-	if e.backfill.fetcher != nil {
-		e.backfill.fetcher.OnDisconnect(peer)
-	}
+	e.backfill.fetcher.OnDisconnect(peer)
 	e.postEvent(consensus.PeerConnectionChanged{Validator: peer})
 	e.enqueueCall(func() {
 		e.stateSync.OnDisconnect(peer)

@@ -35,14 +35,14 @@ func (e *Engine) receive(from types.PublicKey, kind p2p.Kind, payload []byte) er
 	case p2p.KindBlocksRequest:
 		return blocksync.Serve(e.options.Data.Store, e.options.Links, from, payload)
 	case p2p.KindBlocksResponse:
-		if e.backfill.fetcher != nil && e.backfill.fetcher.HandleBlocks(from, payload) {
+		if e.backfill.fetcher.HandleBlocks(from, payload) {
 			return nil
 		}
 		return e.blockSync.HandleResponse(from, payload)
 	case p2p.KindSnapshotRequest:
 		return e.snapshotServer.HandleRequest(from, payload)
 	case p2p.KindSnapshotResponse:
-		if e.backfill.fetcher != nil && e.backfill.fetcher.HandlePiece(from, payload) {
+		if e.backfill.fetcher.HandlePiece(from, payload) {
 			return nil
 		}
 		return e.stateSync.HandleResponse(from, payload)

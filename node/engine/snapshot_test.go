@@ -255,7 +255,7 @@ func TestRestartDuringStateSync(t *testing.T) {
 }
 
 func (n *testNode) firstExecutedHeight() uint64 {
-	return n.data.Store.(store.Backfiller).FirstExecutedHeight()
+	return n.data.Store.FirstExecutedHeight()
 }
 
 // openDisk opens the data directory of a stopped node.

@@ -7,16 +7,10 @@ import (
 
 	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/lottery"
-	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
 )
 
-func (p *engineProcess) firstExecutedHeight() uint64 {
-	if db, ok := p.data.Store.(store.Backfiller); ok {
-		return db.FirstExecutedHeight()
-	}
-	return p.data.Store.EarliestHeight()
-}
+func (p *engineProcess) firstExecutedHeight() uint64 { return p.data.Store.FirstExecutedHeight() }
 
 // checkBackfilled checks the blocks that the node has added below its oldest one since the last call. After a start, it
 // checks all backfilled blocks again.

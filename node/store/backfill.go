@@ -20,18 +20,6 @@ const BackfillMetaPrefix = 'o'
 // ErrNotAdjacent means that blocks do not end directly below the oldest one.
 var ErrNotAdjacent = errors.New("storage: the blocks do not adjoin the oldest block")
 
-// Backfiller is a Store whose chain can also grow downward. All stores of this package implement it.
-type Backfiller interface {
-	Store
-
-	// Prepend atomically stores consecutive blocks, the newest first, and lowers EarliestHeight. They are synced when
-	// it returns. Commit.State is ignored. It returns ErrNotAdjacent unless the oldest stored block follows them.
-	Prepend(blocks ...Commit) error
-
-	// FirstExecutedHeight is EarliestHeight without the blocks of Prepend.
-	FirstExecutedHeight() uint64
-}
-
 func (c *chainStore) FirstExecutedHeight() uint64 { return c.firstExecuted.Load() }
 
 func (c *chainStore) hasBackfilled() bool { return c.EarliestHeight() < c.FirstExecutedHeight() }

@@ -70,8 +70,11 @@ type Store interface {
 	Head() uint64
 
 	// EarliestHeight returns the height of the oldest block, or Head+1 if there is none. It is 1
-	// until the first Prune or InstallSnapshot. Only Backfiller.Prepend lowers it.
+	// until the first Prune or InstallSnapshot. Only Prepend lowers it.
 	EarliestHeight() uint64
+
+	// FirstExecutedHeight is EarliestHeight without the blocks of Prepend.
+	FirstExecutedHeight() uint64
 
 	// Block returns the encoded block and certificate. It returns ErrNotFound for heights outside
 	// EarliestHeight to Head.
@@ -98,6 +101,10 @@ type Store interface {
 	// Commit atomically stores one or several consecutive heights after Head. They are synced when
 	// Commit returns. Height 0, which contains the state of the genesis, is for an empty store.
 	Commit(heights ...Commit) error
+
+	// Prepend atomically stores consecutive blocks, the newest first, and lowers EarliestHeight. They are synced when
+	// it returns. Commit.State is ignored. It returns ErrNotAdjacent unless the oldest stored block follows them.
+	Prepend(blocks ...Commit) error
 
 	// PutMeta changes metadata outside of a commit. The changes are synced when PutMeta returns.
 	PutMeta(aux ...Change) error

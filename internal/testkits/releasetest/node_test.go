@@ -109,7 +109,7 @@ func TestStateSync(t *testing.T) {
 		target := store.NewMemory()
 		f.startEngine(carol, alice, carolKeys, target)
 		await.NoError(f, "carol executes blocks", func() error {
-			if head := target.Store.Head(); head <= max(f.status.Height, target.Store.(store.Backfiller).FirstExecutedHeight()) {
+			if head := target.Store.Head(); head <= max(f.status.Height, target.Store.FirstExecutedHeight()) {
 				return fmt.Errorf("the height is %d", head)
 			}
 			return nil

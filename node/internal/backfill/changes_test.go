@@ -266,7 +266,7 @@ func TestUnendorsedChangeWaitsForTheNextPage(t *testing.T) {
 }
 
 // olderStore is the store as release 0.5.0 sees it.
-type olderStore struct{ store.Backfiller }
+type olderStore struct{ store.Store }
 
 func (s olderStore) EarliestHeight() uint64 { return s.FirstExecutedHeight() }
 

@@ -28,7 +28,7 @@ type Retention interface {
 // Config is the configuration of a Fetcher. All fields are required.
 type Config struct {
 	Genesis   *genesis.Genesis
-	Store     store.Backfiller
+	Store     store.Store
 	Retention Retention
 	Links     p2p.Sender
 	Peers     *peers.Tracker

@@ -50,7 +50,7 @@ type fixture struct {
 	t       testing.TB
 	source  *testchain.Chain
 	served  *chain.Chain // of all peers
-	db      store.Backfiller
+	db      store.Store
 	chain   *chain.Chain
 	pruner  *pruning.Pruner
 	now     time.Time
@@ -76,7 +76,7 @@ func newFixture(t testing.TB, storage config.Storage) *fixture {
 }
 
 func newFixtureOf(t testing.TB, c *testchain.Chain, storage config.Storage) *fixture {
-	f := &fixture{t: t, source: c, db: store.NewMemory().Store.(store.Backfiller), now: testchain.GenesisTime.Std()}
+	f := &fixture{t: t, source: c, db: store.NewMemory().Store, now: testchain.GenesisTime.Std()}
 	f.restart(storage)
 	chaintest.Commit(t, f.chain, c.Blocks...)
 

@@ -72,7 +72,7 @@ func (f *fixture) prepend(blocks int) {
 		if _, ok := f.made[height]; !ok {
 			f.makeBlock(height, transfer(0, 1, int(height)))
 		}
-		f.must(f.db.(store.Backfiller).Prepend(f.made[height]))
+		f.must(f.db.Prepend(f.made[height]))
 	}
 }
 
