@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/basics/diskspace"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
@@ -43,7 +42,7 @@ func (n *testNode) forgetBlocksBelow(b *testing.B, height uint64) {
 			b.Fatal(err)
 		}
 	}
-	if err := n.data.Store.(diskspace.Store).Reclaim(); err != nil {
+	if err := n.data.Store.Reclaim(); err != nil {
 		b.Fatal(err)
 	}
 }

@@ -88,7 +88,7 @@ type nonRecyclingCleaner struct {
 
 type archiveMarker struct{ pebble.ArchiveCleaner }
 
-// Volume implements diskspace.Store.
+// Volume implements Store.
 func (c *chainStore) Volume() diskspace.Volume {
 	if db, ok := c.db.(pebbleDatabase); ok {
 		return volumeOf(db.disk.FS, c.dir)
@@ -96,7 +96,7 @@ func (c *chainStore) Volume() diskspace.Volume {
 	return diskspace.Volume{}
 }
 
-// Unit implements diskspace.Store.
+// Unit implements Store.
 func (c *chainStore) Unit() uint64 {
 	if db, ok := c.db.(pebbleDatabase); ok {
 		return diskspace.Unit(db.disk.room)
@@ -104,7 +104,7 @@ func (c *chainStore) Unit() uint64 {
 	return diskspace.MaxUnit
 }
 
-// Usage implements diskspace.Store.
+// Usage implements Store.
 func (c *chainStore) Usage() (diskspace.Usage, error) {
 	var u diskspace.Usage
 	db, ok := c.db.(pebbleDatabase)
@@ -143,7 +143,7 @@ func (c *chainStore) Usage() (diskspace.Usage, error) {
 	return u, nil
 }
 
-// Reclaim implements diskspace.Store. A deletion frees nothing until a compaction, and even then not while an older
+// Reclaim implements Store. A deletion frees nothing until a compaction, and even then not while an older
 // snapshot is open. Excise ignores snapshots, of which only the state is read. It must not run concurrently with Prepend.
 func (c *chainStore) Reclaim() error {
 	db, ok := c.db.(pebbleDatabase)

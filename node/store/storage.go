@@ -7,6 +7,7 @@ package store
 import (
 	"errors"
 
+	"github.com/posnet/posnet/internal/basics/diskspace"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -127,6 +128,18 @@ type Store interface {
 	// InstallSnapshot atomically replaces the state with the staged one, whose height must be above
 	// Head, and deletes all blocks. It is synced when InstallSnapshot returns.
 	InstallSnapshot(i InstalledSnapshot) error
+
+	// Volume returns the size and the free space of the disk, with one system call. It is zero for a store in memory.
+	Volume() diskspace.Volume
+
+	// Unit returns the size of a memtable in bytes.
+	Unit() uint64
+
+	// Usage measures the files of the store.
+	Usage() (diskspace.Usage, error)
+
+	// Reclaim deletes the files of pruned blocks, without waiting for a compaction.
+	Reclaim() error
 
 	// Close waits for writes in progress and closes the store. Only Close can be called afterwards.
 	Close() error

@@ -38,17 +38,6 @@ type Usage struct {
 	Linked   uint64 // files with another hard link, as in a checkpoint: deleting them frees nothing
 }
 
-// Store is the part of a store that manages its space. It is safe for concurrent use.
-type Store interface {
-	// Volume takes one system call. It is zero for a store in memory.
-	Volume() Volume
-	// Unit returns the size of a memtable.
-	Unit() uint64
-	Usage() (Usage, error)
-	// Reclaim deletes the files of pruned blocks, without waiting for a compaction.
-	Reclaim() error
-}
-
 // FileSize returns the size of the largest files of a store. room is its size plus the free space.
 func FileSize(room uint64) uint64 { return max(room/unitsPerRoom, minUnit) }
 

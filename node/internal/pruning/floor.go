@@ -61,17 +61,17 @@ func (p *Pruner) Admit(b store.Commit) bool {
 // HasSpareSpace reports whether the volume has room for old blocks of a size.
 func (p *Pruner) HasSpareSpace(size int) (bool, error) {
 	s := p.Space
-	if s.disk == nil {
+	if !s.hasVolume {
 		return true, nil
 	}
 
 	// As in measure, the usage of the store is read only if the largest possible reserve does not fit.
-	v, unit := s.disk.Volume(), s.disk.Unit()
+	v, unit := s.store.Volume(), s.store.Unit()
 	needed := copiesPerWrite * uint64(size)
 	if fitsBackfill(v, diskspace.Reserve(v, unit, v.Size, s.nodes), needed) {
 		return true, nil
 	}
 
-	usage, err := s.disk.Usage()
+	usage, err := s.store.Usage()
 	return fitsBackfill(v, diskspace.Reserve(v, unit, usage.Total, s.nodes), needed), err
 }

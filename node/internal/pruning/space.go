@@ -21,12 +21,12 @@ const (
 // Space watches the reserve of free space on the volume, and stops the node before that is used up. Its exported methods
 // are safe for concurrent use.
 type Space struct {
-	disk  diskspace.Store // nil if the volume is unknown
 	store store.Store
 	log   *slog.Logger
 	nodes uint64
 
 	keepBlocks uint64
+	hasVolume  bool // false for a store in memory, or if the size of the volume is unknown
 
 	reserve  atomic.Uint64 // bytes
 	free     atomic.Uint64 // bytes at the last step
@@ -40,33 +40,33 @@ func newSpace(c Config) *Space {
 	s := &Space{store: c.Store, log: c.Logger, nodes: uint64(c.Peers) + 1, keepBlocks: c.Storage.KeepBlocks, reclaimed: 1}
 	s.shortage.Store(new(error))
 
-	if disk, ok := c.Store.(diskspace.Store); ok && disk.Volume().Size > 0 {
-		s.disk = disk
-		s.reserve.Store(diskspace.Reserve(disk.Volume(), disk.Unit(), 0, s.nodes))
+	if volume := c.Store.Volume(); volume.Size > 0 {
+		s.hasVolume = true
+		s.reserve.Store(diskspace.Reserve(volume, c.Store.Unit(), 0, s.nodes))
 	}
 	return s
 }
 
 // IsLimited reports whether the store is on a volume. Other programs can fill that at any time.
-func (s *Space) IsLimited() bool { return s.disk != nil }
+func (s *Space) IsLimited() bool { return s.hasVolume }
 
 // MaxBlockBytes returns the size of the largest block that suits the volume. The unit of the store is that of its start,
 // but the volume can grow.
 func (s *Space) MaxBlockBytes() int {
-	if s.disk == nil {
+	if !s.hasVolume {
 		return math.MaxInt
 	}
-	return int(diskspace.BlockUnits * max(s.disk.Unit(), diskspace.Unit(s.free.Load())))
+	return int(diskspace.BlockUnits * max(s.store.Unit(), diskspace.Unit(s.free.Load())))
 }
 
 // Request reports whether a write of a size fits. Otherwise the next steps of the pruner try to free space for it.
 func (s *Space) Request(size int) bool {
-	if s.disk == nil {
+	if !s.hasVolume {
 		return true
 	}
 
 	needed := copiesPerRequest * uint64(size)
-	if !fitsWrite(s.disk.Volume(), s.reserve.Load(), needed) {
+	if !fitsWrite(s.store.Volume(), s.reserve.Load(), needed) {
 		s.awaited.Store(needed)
 		return false
 	}
@@ -94,11 +94,11 @@ func (s *Space) Warning() string {
 	return ""
 }
 
-func (s *Space) canWrite() bool { return s.disk == nil || canFlush(s.disk.Volume(), s.disk.Unit()) }
+func (s *Space) canWrite() bool { return !s.hasVolume || canFlush(s.store.Volume(), s.store.Unit()) }
 
 // step measures the volume, and reclaims files if the resulting plan says so.
 func (s *Space) step() (spacePlan, error) {
-	if s.disk == nil {
+	if !s.hasVolume {
 		return spacePlan{}, nil
 	}
 
@@ -117,12 +117,12 @@ func (s *Space) step() (spacePlan, error) {
 	}
 
 	s.reclaimed = earliest
-	return plan, s.disk.Reclaim()
+	return plan, s.store.Reclaim()
 }
 
 // measure reads the usage of the store only if the free space may be too little.
 func (s *Space) measure() (m measurement, err error) {
-	v, unit := s.disk.Volume(), s.disk.Unit()
+	v, unit := s.store.Volume(), s.store.Unit()
 	if v.Size == 0 {
 		return m, nil
 	}
@@ -132,8 +132,8 @@ func (s *Space) measure() (m measurement, err error) {
 		free: v.Free, reserve: diskspace.Reserve(v, unit, v.Size, s.nodes), awaited: s.awaited.Load(),
 	}
 	if m.lacksReserve() {
-		m.Usage, err = s.disk.Usage()
-		m.volume = s.disk.Volume()
+		m.Usage, err = s.store.Usage()
+		m.volume = s.store.Volume()
 		m.free = m.volume.Free + m.Obsolete
 		m.reserve = diskspace.Reserve(v, unit, m.Total, s.nodes)
 	}

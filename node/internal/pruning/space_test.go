@@ -60,7 +60,7 @@ func (f *fixture) addTables(size int) {
 		block := f.source.Add()
 		f.must(f.db.Commit(store.Commit{Height: block.Header.Height, Block: block.Encode(), Certificate: padding}))
 	}
-	f.must(f.pruner.Space.disk.Reclaim())
+	f.must(f.db.Reclaim())
 }
 
 func TestShortagePrunesDownToKeepBlocks(t *testing.T) {
@@ -103,7 +103,7 @@ func TestShortageReclaimsPrunedBlocks(t *testing.T) {
 		return nil
 	})
 
-	if usage, err := f.pruner.Space.disk.Usage(); err != nil || usage.Pruned >= 2*testUnit {
+	if usage, err := f.db.Usage(); err != nil || usage.Pruned >= 2*testUnit {
 		t.Errorf("the usage is %+v (%v)", usage, err)
 	}
 }
