@@ -54,7 +54,7 @@ func (c *components) errorResponse() *schema {
 		required("status", integer(400, 599), "After 429 and 503, try again later."),
 		required("error", c.of(""), "What is wrong, and what to do."),
 		optional("reason", c.of(""), "A stable code for programs, such as NonceConflict, TimeOutOfRange, "+
-			"UnknownOperation or Pruned. Later releases can add codes, and older nodes send none."),
+			"UnknownOperation or Pruned. Later releases can add codes."),
 		required("response", &schema{Type: "null"}, ""),
 		requestID,
 	))
