@@ -86,7 +86,7 @@ func TestRelativeDataDirIsNextToTheConfig(t *testing.T) {
 	}
 
 	t.Chdir(t.TempDir())
-	n, err := StartFromFiles(t.Context(), files, "test", io.Discard)
+	n, err := StartFromFiles(t.Context(), files, ProcessOptions{Version: "test", Log: io.Discard})
 	if err != nil {
 		t.Fatal(err)
 	}

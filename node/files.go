@@ -15,40 +15,32 @@ import (
 // Files are the paths of the three files that a node needs.
 type Files struct{ Genesis, Config, Keys string }
 
+// ProcessOptions are the options of StartFromFiles that the files do not contain.
+type ProcessOptions struct {
+	Version      string    // of the program, for GET /version
+	Log          io.Writer // receives the log as JSON lines; required
+	IsDisposable bool      // see Options.IsDisposable
+}
+
 // StartFromFiles starts a node from its files and applies changes of its peers in the config file.
-// A relative data directory is relative to the config file. The log is written to out as JSON
-// lines.
-func StartFromFiles(ctx context.Context, f Files, version string, out io.Writer) (*Node, error) {
+// A relative data directory is relative to the config file.
+func StartFromFiles(ctx context.Context, f Files, p ProcessOptions) (*Node, error) {
 	o, err := f.load()
 	if err != nil {
 		return nil, err
 	}
-	return startLogged(ctx, o, version, out)
-}
-
-// StartDisposable is StartFromFiles for a network that is deleted with its test. The node omits fsync, so its data
-// survives a kill, but no power failure.
-func StartDisposable(ctx context.Context, f Files, version string, out io.Writer) (*Node, error) {
-	o, err := f.load()
-	if err != nil {
-		return nil, err
-	}
-
-	o.isDisposable = true
-	return startLogged(ctx, o, version, out)
-}
-
-func startLogged(ctx context.Context, o Options, version string, out io.Writer) (*Node, error) {
 	level, err := o.Config.Level()
 	if err != nil {
 		return nil, err
 	}
-	o.Version = version
-	o.Logger = newLogger(out, level).With("node", o.Config.Name)
+
+	o.Version, o.IsDisposable = p.Version, p.IsDisposable
+	o.Logger = newLogger(p.Log, level).With("node", o.Config.Name)
 	n, err := Start(ctx, o)
 	if err != nil {
 		return nil, err
 	}
+
 	at := n.Addresses()
 	o.Logger.Info("node started", "network", o.Genesis.Name, "id", n.network.String(),
 		"api", at.API, "p2p", at.P2P, "console", at.Console, "metrics", at.Metrics)
@@ -73,9 +65,9 @@ func (f Files) load() (o Options, err error) {
 		return o, err
 	}
 	o.Config = o.ConfigFile.Config()
-	o.reverts, _ = revertfile.Read(filepath.Dir(f.Genesis)) // posnet up reports an error, and elsewhere the file is not ours
-	if last, ok := revertfile.ReadLast(filepath.Dir(f.Genesis), o.Genesis.Network(), o.reverts); ok {
-		o.lastRevert = &message.Revert{Checkpoint: last.Checkpoint, Height: last.Height}
+	o.Reverts, _ = revertfile.Read(filepath.Dir(f.Genesis)) // posnet up reports an error, and elsewhere the file is not ours
+	if last, ok := revertfile.ReadLast(filepath.Dir(f.Genesis), o.Genesis.Network(), o.Reverts); ok {
+		o.LastRevert = &message.Revert{Checkpoint: last.Checkpoint, Height: last.Height}
 	}
 	if o.Keys, err = config.LoadKeys(f.Keys); err != nil {
 		return o, err

@@ -44,10 +44,15 @@ type Options struct {
 	ConfigFile *config.File
 	// Clock gives blocks and records their time; nil: that of the system.
 	Clock clock.Clock
+	// IsDisposable is for a network that is deleted with its test. The node omits fsync, so its data survives a kill,
+	// but no power failure.
+	IsDisposable bool
 
-	reverts      uint32 // see revertfile
-	lastRevert   *message.Revert
-	isDisposable bool // see StartDisposable
+	// Reverts is how often the network went back to a checkpoint.
+	Reverts uint32
+	// LastRevert is where the newest revert led, if that is known.
+	LastRevert *message.Revert
+
 	withoutIndex bool // for the benchmark of its cost
 }
 
@@ -171,7 +176,7 @@ func (n *Node) openPorts(
 	apiOptions := rpc.Options{
 		Logger: o.Logger, Version: o.Version, Registerer: registry, AllowedHosts: o.Config.AllowedHosts,
 		Guests: guests, Faults: injector, Index: index, NewSubmitter: backend.NewSubmitter,
-		Reverts: o.reverts, LastRevert: o.lastRevert, IsLoopback: allowedhosts.IsLoopback(listen.API),
+		Reverts: o.Reverts, LastRevert: o.LastRevert, IsLoopback: allowedhosts.IsLoopback(listen.API),
 	}
 	// The node derives this name, because a new field in its configuration would restart pinned nodes at an upgrade.
 	// On a laptop, the name is no Service: a search domain or another host of the LAN could resolve it.
@@ -256,7 +261,7 @@ func (n *Node) openData(o Options) (*store.Data, error) {
 		return store.NewMemory(), nil
 	}
 	id := store.Identity{Network: n.network, Validator: o.Keys.Sign.Public(), Name: o.Config.Name}
-	if o.isDisposable {
+	if o.IsDisposable {
 		return store.OpenDisposable(o.Config.DataDir, id, o.Logger)
 	}
 	return store.Open(o.Config.DataDir, id, o.Logger)

@@ -31,7 +31,7 @@ func ownNode() {
 	}()
 
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	n, err := node.StartFromFiles(ctx, f, "own", os.Stderr)
+	n, err := node.StartFromFiles(ctx, f, node.ProcessOptions{Version: "own", Log: os.Stderr})
 	if err == nil {
 		err = n.Wait(ctx)
 	}

@@ -63,7 +63,7 @@ func (f *fixture) startStoredNode(dir string) string {
 	check(f.T, err)
 	check(f.T, os.WriteFile(files.Config, text, 0o600))
 
-	n, err := node.StartFromFiles(f.Context(), files, release.Version, f.Output())
+	n, err := node.StartFromFiles(f.Context(), files, node.ProcessOptions{Version: release.Version, Log: f.Output()})
 	check(f.T, err)
 	f.Cleanup(func() { check(f.T, n.Close()) })
 

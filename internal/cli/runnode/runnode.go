@@ -61,7 +61,7 @@ func run(ctx context.Context, files node.Files, version string) error {
 	defer stop()
 	context.AfterFunc(ctx, stop) // a second signal terminates the process
 
-	n, err := node.StartFromFiles(ctx, files, version, os.Stderr)
+	n, err := node.StartFromFiles(ctx, files, node.ProcessOptions{Version: version, Log: os.Stderr})
 	if err != nil {
 		return err
 	}
