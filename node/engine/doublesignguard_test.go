@@ -329,7 +329,7 @@ func TestOwnVotesAreAwaitedAfterLongSync(t *testing.T) {
 		w.nodes[3].config.FirstStart = true
 		w.nodes[0].links.setDropMessage(dropKinds([]p2p.Kind{p2p.KindBlocksResponse}))
 		w.runScript(1, &scriptedPeer{onLinkUp: func(s *scriptedPeer, peer types.PublicKey) {
-			announce(peers.Status{Height: 5})(s, peer)
+			announce(peers.Status{Height: 5, Voting: peers.VotingAllowed})(s, peer)
 			s.send(peer, p2p.KindRoundStatus, (&consensus.RoundStatus{Height: 6, POLRound: types.NoRound}).Encode())
 		}})
 		w.start(3)
