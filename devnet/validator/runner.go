@@ -15,7 +15,7 @@ var ErrPark = errors.Join(errors.New("the process is parked"), ErrKill)
 
 // Runner runs the validators of one network. It is safe for concurrent use.
 type Runner struct {
-	IsDisposable bool // see node.StartDisposable
+	IsDisposable bool // see node.Options.IsDisposable
 
 	parked sync.Map // of *child, by directory
 }
