@@ -81,13 +81,13 @@ func checkParserInput(text []byte) error {
 
 var yamlMessage = regexp.MustCompile(`(?s)^(?:yaml: )?(?:line (\d+): )?(.*)`)
 
-// yamlError returns an error of the YAML parser with its line. That is where the enclosing value begins, so the mistake
-// can be further down. Without a line, the search begins at the top.
+// yamlError returns an error of the YAML parser with its line. That is often where the enclosing value begins, so the mistake
+// can be further down. An error without a line gets the first one.
 func yamlError(err error) error {
 	match := yamlMessage.FindStringSubmatch(err.Error())
 	line, _ := strconv.Atoi(match[1]) // 0 if there is none
 
-	const advice = "from this line on, check the indentation, and that strings with special characters are in quotes"
+	const advice = "near this line or below, check the indentation, and that strings with special characters are in quotes"
 	return errorAt(max(line, 1), "invalid YAML: %.200s: %s", match[2], advice)
 }
 
