@@ -34,7 +34,7 @@ func (r *Reconciler) bootstrap(ctx context.Context, observed *observedState, h *
 		s.network = withReplicaNames(s.network, s.keys.Genesis)
 		s.cluster.network = s.network
 	case len(s.specErrors) == 0, len(s.cluster.StatefulSets) > 0: // a new network gets nothing until its spec is valid
-		loader := r.newKeyLoader(s.cluster, s.members())
+		loader := r.newKeyLoader(s.cluster, s.members(), h)
 		loader.isChainOutdated = loader.chain == nil && s.nodes.Validators != nil
 		if out.recordError(loader.loadOrCreate(ctx)) {
 			s.keys = loader.networkKeys

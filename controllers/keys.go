@@ -40,10 +40,12 @@ type networkKeys struct {
 }
 
 // newKeyLoader returns a loader, which completes s. chain are the validators of the chain; nil: unknown.
-func (r *Reconciler) newKeyLoader(s *clusterState, chain *message.Validators) *keyLoader {
-	return &keyLoader{Reconciler: r, network: s.network, state: s, chain: chain, networkKeys: &networkKeys{
-		Keys: map[string]config.Keys{}, PublicKeys: map[string]topology.Keys{},
-	}}
+func (r *Reconciler) newKeyLoader(s *clusterState, chain *message.Validators, h *networkHistory) *keyLoader {
+	return &keyLoader{
+		networkKeys: &networkKeys{Keys: map[string]config.Keys{}, PublicKeys: map[string]topology.Keys{}},
+		apiReader:   r.apiReader, applier: r.applier, keySource: r.keySource, genesisBuilder: r.newGenesisBuilder(), unused: &h.unusedKeys,
+		network: s.network, state: s, chain: chain,
+	}
 }
 
 // loadOrCreate reads the keys of a network. It creates those of a new network and of new validators, unless the
@@ -95,7 +97,13 @@ func withReplicaNames(n *v1alpha1.PosNetwork, g *genesis.Genesis) *v1alpha1.PosN
 // keyLoader loads the keys of a network in one reconcile.
 type keyLoader struct {
 	*networkKeys
-	*Reconciler
+
+	apiReader      client.Reader
+	applier        *apply.Applier
+	keySource      keySource
+	genesisBuilder genesisBuilder
+	unused         *unusedKeys // in the history of the network
+
 	network         *v1alpha1.PosNetwork
 	state           *clusterState
 	chain           *message.Validators
@@ -225,7 +233,7 @@ func (l *keyLoader) generateKeys(ctx context.Context, name string) error {
 	}
 	l.useKeys(name, keys)
 	if keys.Sign.Public() == generated.Sign.Public() {
-		l.historyOf(l.network).unusedKeys.add(name, keys.Sign.Public())
+		l.unused.add(name, keys.Sign.Public())
 	}
 	if l.hadOtherKeys(name, keys) {
 		l.Replaced = append(l.Replaced, name)
@@ -263,7 +271,7 @@ func (l *keyLoader) createGenesis(ctx context.Context) error {
 		return nil
 	}
 	authority := l.keySource.key()
-	t, err := l.newGenesisBuilder().build(ctx, l.network, l.PublicKeys, authority.Public())
+	t, err := l.genesisBuilder.build(ctx, l.network, l.PublicKeys, authority.Public())
 	if err != nil {
 		return err
 	}
@@ -278,7 +286,7 @@ func (l *keyLoader) createGenesis(ctx context.Context) error {
 	l.IsNew = l.Genesis.Network() == g.Network()
 	if l.IsNew {
 		for name, keys := range l.PublicKeys {
-			l.historyOf(l.network).unusedKeys.add(name, keys.Sign)
+			l.unused.add(name, keys.Sign)
 		}
 	}
 	return nil
