@@ -161,7 +161,9 @@ func (f *forkFlags) copyNetwork(cmd *cobra.Command, node endpoint.Endpoint) (*ge
 	} else if g.Params.Staking.Enabled() {
 		copyStaking(&n.Spec, g.Params.Staking, staking.Validators)
 	}
-	f.features.apply(&n.Spec)
+	if err := f.features.applyTyped(&n.Spec); err != nil {
+		return nil, nil, err
+	}
 
 	return snapshot, n, nil
 }

@@ -4,6 +4,7 @@ import (
 	"strconv"
 
 	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -52,17 +53,35 @@ func (f *ForkFeatures) Check() error {
 	return nil
 }
 
-func (f *ForkFeatures) apply(spec *v1alpha1.PosNetworkSpec) {
+// Apply sets the features in a spec. That is untyped, because one from a cluster may have fields that this program does not know.
+func (f *ForkFeatures) Apply(spec map[string]any) {
 	if f.ProtocolVersion > 0 {
-		spec.ProtocolVersion = f.ProtocolVersion
+		spec["protocolVersion"] = int64(f.ProtocolVersion)
 	}
 	if f.MaxDataBytes > 0 {
-		spec.Ledger.MaxDataBytes = ptr.To(f.MaxDataBytes)
+		ledger, hasLedger := spec["ledger"].(map[string]any)
+		if !hasLedger {
+			ledger = map[string]any{}
+			spec["ledger"] = ledger
+		}
+		ledger["maxDataBytes"] = int64(f.MaxDataBytes)
 	}
-	if f.Staking && spec.Staking == nil {
-		spec.Staking = &v1alpha1.Staking{}
-		spec.Console.Guests = false
+	if f.Staking && spec["staking"] == nil {
+		spec["staking"] = map[string]any{}
+		if console, hasConsole := spec["console"].(map[string]any); hasConsole {
+			console["guests"] = false
+		}
 	}
+}
+
+func (f *ForkFeatures) applyTyped(spec *v1alpha1.PosNetworkSpec) error {
+	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(spec)
+	if err != nil {
+		return err
+	}
+	f.Apply(fields)
+
+	return runtime.DefaultUnstructuredConverter.FromUnstructured(fields, spec)
 }
 
 // copyStaking gives the copy the rules and the configured validators of a network with staking. Weights would
