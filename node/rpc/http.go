@@ -13,6 +13,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
+	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/node/quota"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/web"
@@ -113,6 +114,7 @@ func (s *Server) handlePost(w http.ResponseWriter, post *http.Request) {
 
 	var r request
 	if err == nil {
+		f.data = printable.ToUTF8(f.data) // curl sends a file as Windows has saved it
 		r, err = parsePost(post, f.data)
 	}
 	if err == nil {

@@ -119,8 +119,8 @@ func TestSavedAndPastedRequests(t *testing.T) {
 	const request = `{"op":"pool"}`
 
 	for body, want := range map[string]string{
-		"\ufeff" + request + "\r\n": `"status":400`,
-		"\xff\xfe" + strings.Join(strings.Split(request, ""), "\x00") + "\x00": `"status":400`,
+		"\ufeff" + request + "\r\n": `"status":200`,
+		"\xff\xfe" + strings.Join(strings.Split(request, ""), "\x00") + "\x00": `"status":200`,
 		`{“op”:“pool”}`:          "'“' (U+201C) must be an ASCII quote",
 		`{"op"："pool"}`:          "(U+FF1A)",
 		request + "\n" + request: `"status":400`,

@@ -56,8 +56,8 @@ func TestRouteBodies(t *testing.T) {
 	}{
 		{"pool", "", 200, "OK"},
 		{"pool", "\r\n", 200, "OK"},
-		{"pool", "\ufeff{}\r\n", 400, "U+FEFF"},
-		{"pool", "\xff\xfe{\x00}\x00", 400, "not valid UTF-8"},
+		{"pool", "\ufeff{}\r\n", 200, "OK"},
+		{"pool", "\xff\xfe{\x00}\x00", 200, "OK"},
 		{"pool", `{}` + padding, 413, "only merges may be larger"},
 		{"merge", mintArgs + padding, 202, "Accepted"},
 		{"balance", "", 500, `requires the following "args": "account"`},
