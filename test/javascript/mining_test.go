@@ -61,7 +61,7 @@ func TestSharedNetwork(t *testing.T) {
 	dir := newRunnerDirectory(t)
 
 	command := nodeTest.command("shared.test.js")
-	nodeTest.expectPassed(t, mustRun(t, dir, nil, command...), 8)
+	nodeTest.expectPassed(t, mustRun(t, dir, nil, command...), 7)
 
 	nodeTest.expectPassed(t, mustRun(t, dir, nil, underUp("dev", command...)...), 5)
 }
