@@ -66,8 +66,8 @@ func TestWipedArchiveNeedsItsOldestBlock(t *testing.T) {
 		"it is back":                  {wipingDave(""), true},
 		"it is not":                   {wipingDave("").oldest("dave", 2), false},
 		"carol has failed meanwhile":  {wipingDave("").oldest("dave", 3000).down("carol"), false},
-		"she began at a snapshot":     {wipingDave("").oldest("dave", 3000).oldest("carol", 2), true},
-		"but alice has the beginning": {wipingDave("").oldest("dave", 3000).oldest("carol", 2).oldest("alice", 1), false},
+		"she began at a snapshot":     {wipingDave("").oldest("dave", 2).oldest("carol", 2), true},
+		"but alice has the beginning": {wipingDave("").oldest("dave", 2).oldest("carol", 2).oldest("alice", 1), false},
 	} {
 		current, s := tt.step()
 		if evidence, isHeld := faultWatch(tt.viewFixture).findEffect(current, s, current.faults[0]); isHeld != tt.isHeld {

@@ -33,6 +33,7 @@ func (b backfilling) install(f *fixture) {
 		for i := range s.Status.ValidatorStatuses {
 			v := &s.Status.ValidatorStatuses[i]
 			v.Height, v.Backfill, v.OldestBlock = 5000, b.state, oldestSince(start)
+			v.ExecutedFrom = 4201
 			if v.Name == "c" && wipedAt.IsZero() {
 				v.OldestBlock = 4001
 			} else if v.Name == "c" {
@@ -56,8 +57,8 @@ func TestWipeKeepsTheLastCopy(t *testing.T) {
 		"the flag does not end the wait": {backfilling{"Active", 1}, true, 6, "restored"},
 		"they make no progress":          {backfilling{"Active", 0}, false, 1, "refused"},
 		"the user accepts that":          {backfilling{"Active", 0}, true, 1, "lost"},
-		"their release is too old":       {backfilling{}, false, 0, "refused"},
-		"the user accepts that, too":     {backfilling{}, true, 0, "lost"},
+		"they omit their backfill":       {backfilling{}, false, 1, "refused"},
+		"the user accepts that, too":     {backfilling{}, true, 1, "lost"},
 	} {
 		simulate(t, func(f *fixture) {
 			tt.install(f)

@@ -18,10 +18,16 @@ func TestWipeOfArchive(t *testing.T) {
 			for name := range m.pods {
 				m.validator(name).Height = 100
 				m.validator(name).OldestBlock = ofOthers
+				m.validator(name).ExecutedFrom = 1
+				m.validator(name).Backfill = "NoSpace"
 			}
 
 			m.validator("dave").OldestBlock = 1
-			m.events[2] = func() { m.validator("dave").OldestBlock = afterWipe }
+			m.events[2] = func() {
+				for name := range m.pods {
+					m.validator(name).OldestBlock = afterWipe
+				}
+			}
 		}
 	}
 
@@ -31,7 +37,7 @@ func TestWipeOfArchive(t *testing.T) {
 			args: "fault wipe dave", prepare: oldestBlocks(50, 50), code: usage.ExitFailed, text: "blocks 1 to 49", writes: wipe[:1],
 		},
 		"the user accepts that": {args: args, prepare: oldestBlocks(50, 50), seconds: 2, text: "loses blocks 1 to 49", writes: wipe},
-		"it begins at a snapshot": {
+		"no node has the beginning afterwards": {
 			args: args, prepare: oldestBlocks(1, 90), code: usage.ExitFailed, seconds: 2, text: "not got blocks 1 to 89 back", writes: wipe,
 		},
 	})

@@ -15,7 +15,7 @@ func backfilling(state string, events ...oldestBlockAt) func(*memoryCluster) {
 		m.network.Status.Height = 5000
 		for name := range m.pods {
 			v := m.validator(name)
-			v.Height, v.OldestBlock, v.Backfill = 5000, 4201, state
+			v.Height, v.OldestBlock, v.ExecutedFrom, v.Backfill = 5000, 4201, 4201, state
 		}
 		m.validator("dave").OldestBlock = 4001
 
@@ -47,9 +47,9 @@ func TestCommandsKeepTheLastCopy(t *testing.T) {
 		},
 		"replace stops": {args: replace, prepare: stalled, code: usage.ExitFailed, seconds: 61, text: "--accept-risk"},
 		"wipe stops":    {args: wipe, prepare: stalled, code: usage.ExitFailed, seconds: 60, text: "--yes", writes: patch},
-		"older nodes":   {args: replace, prepare: backfilling(""), code: usage.ExitFailed, seconds: 1, text: blocks},
+		"full volumes":  {args: replace, prepare: backfilling("NoSpace"), code: usage.ExitFailed, seconds: 1, text: blocks},
 		"the user accepts that": {
-			args: replace + " --accept-risk", prepare: backfilling(""), seconds: 2, text: "loses " + blocks, writes: deletions("1s", "dave"),
+			args: replace + " --accept-risk", prepare: backfilling("NoSpace"), seconds: 2, text: "loses " + blocks, writes: deletions("1s", "dave"),
 		},
 	})
 }

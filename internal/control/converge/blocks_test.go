@@ -32,7 +32,7 @@ func TestRemovalKeepsTheLastCopy(t *testing.T) {
 		"it makes no progress":      {active, noChange, "never"},
 		"it cannot":                 {blocked, noChange, "1 [blocks 4001 to 4499]"},
 		"it never begins":           {&message.Backfill{}, noChange, "1 [blocks 4001 to 4499]"},
-		"its release is too old":    {nil, noChange, "0 [blocks 4001 to 4499]"},
+		"it omits its backfill":     {nil, noChange, "1 [blocks 4001 to 4499]"},
 	} {
 		l := leavingLoop(tt.backfill)
 

@@ -28,7 +28,7 @@ func TestBudgetKeepsAProposer(t *testing.T) {
 	}
 }
 
-// Nodes of 0.2.0 make no blocks for new validators, and the rollout may be their upgrade.
+// The nodes may make no blocks for new validators, and the rollout may be what repairs them.
 func TestLastProposerRestartsIfNoBlockComes(t *testing.T) {
 	s := grownState(1)
 	outdate(s)

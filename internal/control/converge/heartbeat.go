@@ -20,7 +20,7 @@ func NeedsHeartbeat(spec *v1alpha1.PosNetworkSpec, phase v1alpha1.Phase) bool {
 }
 
 // IsStale reports whether the status of a network may be outdated. A heartbeat in the future means that a clock is
-// wrong, so that its age is unknown. The result is false for operators up to 0.3.0, which write no heartbeat.
+// wrong, so that its age is unknown. A status without a heartbeat has no age, and is not stale.
 func IsStale(n *v1alpha1.PosNetwork, now time.Time) bool {
 	heartbeat := n.Status.LastHeartbeatTime
 	if heartbeat == nil || !NeedsHeartbeat(&n.Spec, n.Status.Phase) {

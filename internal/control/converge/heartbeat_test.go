@@ -37,6 +37,6 @@ func TestIsStale(t *testing.T) {
 	}
 
 	if converge.IsStale(&v1alpha1.PosNetwork{}, written.Time) {
-		t.Error("the status of an older operator is stale")
+		t.Error("a status without a heartbeat is stale")
 	}
 }

@@ -30,13 +30,14 @@ func movingLoop(stakes ...uint64) *loop {
 		v := &l.Validators[i]
 		place(v, "host-"+v.Name)
 		v.Successor = hosts.Successor{Fits: true, FitsWithDesiredTemplate: true}
-		v.Height, v.OldestBlock = 5000, 4001
+		v.Height, v.OldestBlock, v.ExecutedFrom = 5000, 4001, 5000
 		v.Backfill = &message.Backfill{}
 
 		stake := int64(v.Stake)
 		l.Stored.Spec.Validators = append(l.Stored.Spec.Validators, v1alpha1.Validator{Name: v.Name, Stake: stake})
 		l.Stored.Status.ValidatorStatuses = append(l.Stored.Status.ValidatorStatuses, v1alpha1.ValidatorStatus{
-			Name: v.Name, Stake: stake, EffectiveStake: stake, Online: true, Voting: true, Height: 5000, OldestBlock: 4001,
+			Name: v.Name, Stake: stake, EffectiveStake: stake, Online: true, Voting: true,
+			Height: 5000, OldestBlock: 4001, ExecutedFrom: 5000,
 		})
 	}
 	cordon(l.node("a"))
@@ -283,7 +284,7 @@ func TestMoveKeepsACopyOfEachBlock(t *testing.T) {
 				l.Validators[i].LacksSpace = true
 			}
 		}, waitsFor("has blocks 4590 to 4599")},
-		"older images": {four, func(l *loop) { l.beginOthersAt(4500, nil) }, waitsFor("has blocks 4001 to 4499")},
+		"the others omit their backfill": {four, func(l *loop) { l.beginOthersAt(4500, nil) }, waitsFor("has blocks 4001 to 4499")},
 
 		"the events of one block": {four, func(l *loop) { l.executeOthersFrom(4002) }, waitsFor("events of blocks 4001 to 4001")},
 		"with a third":            {critical, func(l *loop) { l.executeOthersFrom(4002) }, waitsFor("events of blocks 4001 to 4001")},

@@ -136,7 +136,7 @@ func (r Replacement) LateVoter() string {
 // StartingVoter returns another validator that is about to return, if the chain needs the votes of this one until then.
 // For a validator that does not vote there is none, because the other one may be waiting for it.
 func (r Replacement) StartingVoter() (name string, exists bool) {
-	if !r.votes(r.validator) || r.Risk() == "" {
+	if !r.validator.Voting || r.Risk() == "" {
 		return "", false
 	}
 
@@ -189,7 +189,7 @@ func (r Replacement) remains(v v1alpha1.ValidatorStatus) bool {
 
 // keepsVoting reports whether a node votes during the replacement.
 func (r Replacement) keepsVoting(v v1alpha1.ValidatorStatus) bool {
-	return slices.Contains(r.restored, v.Name) || (r.remains(v) && r.votes(v))
+	return slices.Contains(r.restored, v.Name) || (r.remains(v) && v.Voting)
 }
 
 // terminationDelay is how long a pod may remain after its grace period.
@@ -255,16 +255,5 @@ func (r Replacement) countVotes(counts func(v1alpha1.ValidatorStatus) bool) (oth
 func (r Replacement) IsDone(later *v1alpha1.PosNetwork) bool {
 	v, _ := findStatus(later, r.validator.Name)
 
-	return r.votes(v)
-}
-
-// votes falls back to Online for operators that do not report Voting. They write no heartbeat either.
-func (r Replacement) votes(v v1alpha1.ValidatorStatus) bool {
-	isVoting := func(v v1alpha1.ValidatorStatus) bool { return v.Voting }
-	status := &r.network.Status
-	if reportsVoting := status.LastHeartbeatTime != nil || slices.ContainsFunc(status.ValidatorStatuses, isVoting); reportsVoting {
-		return v.Voting
-	}
-
-	return v.Online && v.Absence == ""
+	return v.Voting
 }

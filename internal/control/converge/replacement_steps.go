@@ -14,7 +14,7 @@ import (
 func ReplacementSteps(n *v1alpha1.PosNetwork, names, down []string) [][]Replacement {
 	groups := [][]string{nil}
 	for _, name := range names {
-		if r, _ := NewReplacement(n, name); r.votes(r.validator) && !slices.Contains(down, name) {
+		if r, _ := NewReplacement(n, name); r.validator.Voting && !slices.Contains(down, name) {
 			groups = append(groups, []string{name})
 		} else {
 			groups[0] = append(groups[0], name)

@@ -160,15 +160,7 @@ func TestRiskOfVotingTwice(t *testing.T) {
 			n.node("b").Voting = false
 			n.each("cd", func(v *status) { v.DrawFrom, v.EffectiveStake = 16, 9 })
 		}, ""},
-		"an older operator reports only who is online": {func(n *votingNetwork) { n.each("abcd", lacksVoting) }, ""},
-		"it reports one as offline": {func(n *votingNetwork) {
-			n.each("abcd", lacksVoting)
-			n.node("b").Online = false
-		}, "have 2 of 4 stake"},
-		"it reports one as absent": {func(n *votingNetwork) {
-			n.each("abcd", lacksVoting)
-			n.node("b").Absence = "Silent"
-		}, "have 2 of 4 stake"},
+		"the status omits who votes": {func(n *votingNetwork) { n.each("abcd", lacksVoting) }, "have 0 of 4 stake"},
 	} {
 		n := newVotingNetwork(4)
 		tt.change(n)

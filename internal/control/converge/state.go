@@ -102,7 +102,7 @@ type Validator struct {
 
 	OldestBlock  uint64            // by the poll, or else by the stored status; 0 if neither has it
 	ExecutedFrom uint64            // the oldest block with its events, from the same source
-	Backfill     *message.Backfill // nil if it has not responded, or if its release cannot fetch older blocks
+	Backfill     *message.Backfill // nil if it has not responded
 	IsArchive    bool              // by the poll, because the spec says nothing about a node that leaves
 	LacksSpace   bool              // see archive.LacksSpace
 

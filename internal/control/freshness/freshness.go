@@ -85,7 +85,7 @@ func isRenewed(earlier, later *v1alpha1.PosNetworkStatus) bool {
 	return !later.LastHeartbeatTime.Equal(earlier.LastHeartbeatTime)
 }
 
-// AwaitsHeartbeat reports whether the next heartbeat after an earlier status is still to come. Operators up to 0.3.0 write none.
+// AwaitsHeartbeat reports whether the next heartbeat after an earlier status is still to come.
 func AwaitsHeartbeat(earlier, later *v1alpha1.PosNetwork) bool {
 	hasHeartbeat := later.Status.LastHeartbeatTime != nil && converge.NeedsHeartbeat(&later.Spec, later.Status.Phase)
 

@@ -28,7 +28,7 @@ func newNetwork(stakes ...int64) livefault.Network {
 	for i, stake := range stakes {
 		n.Spec.Validators = append(n.Spec.Validators, v1alpha1.Validator{Name: names[i], Stake: stake})
 		n.Status.ValidatorStatuses = append(n.Status.ValidatorStatuses,
-			v1alpha1.ValidatorStatus{Name: names[i], Stake: stake, EffectiveStake: stake, Online: true, Voting: true})
+			v1alpha1.ValidatorStatus{Name: names[i], Stake: stake, EffectiveStake: stake, Online: true, Voting: true, ExecutedFrom: 1})
 	}
 	return livefault.Network{PosNetwork: n, IsDisposable: true}
 }

@@ -94,6 +94,21 @@ func TestWipeLosesNoBlock(t *testing.T) {
 	}
 }
 
+func TestWipeReliesOnNoPeerWhoseBlocksAreUnknown(t *testing.T) {
+	for _, omitted := range []bool{false, true} {
+		n := withArchives(allBlocks, allBlocks, allBlocks)
+		for i := range n.Status.ValidatorStatuses {
+			if v := &n.Status.ValidatorStatuses[i]; omitted {
+				v.OldestBlock, v.ExecutedFrom = 0, 0
+			}
+		}
+
+		if got := wipesAtOnce(n, nil, "wipe d"); got == omitted {
+			t.Errorf("the status omits the oldest blocks: %v, and the wipe proceeds: %v", omitted, got)
+		}
+	}
+}
+
 func TestUserCanGiveUpTheOnlyArchive(t *testing.T) {
 	recent := holding{first: 2001, last: archiveHead}
 	n := withArchives(recent, recent, allBlocks)
@@ -113,12 +128,11 @@ func TestUserCanGiveUpTheOnlyArchive(t *testing.T) {
 
 func TestRestoredArchiveHasItsOldestBlock(t *testing.T) {
 	for name, tt := range map[string]struct {
-		before, after   int64 // the oldest block of all archives, and then that of the wiped one
+		before, after   int64 // the oldest block of all archives, before and after the wipe
 		result, failure string
 	}{
-		"it is back":                      {1, 1, "restored by the others", ""},
-		"it is not":                       {1, 2, "", "d has not got blocks 1 to 1 back"},
-		"the operator does not report it": {0, 0, "does not report the oldest block", ""},
+		"it is back": {1, 1, "restored by the others", ""},
+		"it is not":  {1, 2, "", "d has not got blocks 1 to 1 back"},
 	} {
 		blocks := holding{first: tt.before, last: archiveHead}
 		n := withArchives(blocks, blocks, blocks)
@@ -127,7 +141,10 @@ func TestRestoredArchiveHasItsOldestBlock(t *testing.T) {
 			t.Fatalf("%s: %v", name, err)
 		}
 
-		n.Status.ValidatorStatuses[3].OldestBlock = tt.after
+		for i := range n.Status.ValidatorStatuses {
+			v := &n.Status.ValidatorStatuses[i]
+			v.OldestBlock = max(v.OldestBlock, tt.after)
+		}
 		waiting, err := a.CheckRestored(n.PosNetwork)
 		if result := a.WipeStatus().Message; waiting != "" || !matches(err, tt.failure) || !strings.Contains(result, tt.result) {
 			t.Errorf("%s: got %q, %v, and the result %q", name, waiting, err, result)

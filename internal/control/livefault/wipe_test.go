@@ -111,15 +111,12 @@ func TestWhatRestoredNodesLack(t *testing.T) {
 // The archive d is back with the blocks from 500 on, although its peers had all.
 func TestWipeWaitsForBackfill(t *testing.T) {
 	for name, tt := range map[string]struct {
-		version     string
 		peersOldest int64
 		waits       bool
 	}{
-		"a peer has an older block": {"0.10.0", 499, true},
-		"no peer has one":           {"0.10.0", 500, false},
-		"no peer reports one":       {"0.10.0", 0, false},
-		"its release is too old":    {"0.5.0", 1, false},
-		"its release is unknown":    {"", 1, false},
+		"a peer has an older block": {499, true},
+		"no peer has one":           {500, false},
+		"no peer reports one":       {0, false},
 	} {
 		all := holding{first: 1, last: archiveHead}
 		a, err := withArchives(all, all, all).Admit(nil, request("wipe d"), start)
@@ -131,7 +128,7 @@ func TestWipeWaitsForBackfill(t *testing.T) {
 		later.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionDiverged, Status: metav1.ConditionFalse}}
 		later.Status.ValidatorStatuses = []v1alpha1.ValidatorStatus{
 			{Name: "c", Online: true, Height: archiveHead, OldestBlock: tt.peersOldest},
-			{Name: "d", Online: true, Height: archiveHead, OldestBlock: 500, Version: tt.version},
+			{Name: "d", Online: true, Height: archiveHead, OldestBlock: 500},
 		}
 
 		if waiting, err := a.CheckRestored(&later); (waiting != "") != tt.waits || (err == nil) != tt.waits {

@@ -10,14 +10,14 @@ import (
 )
 
 // othersBeginAt gives the chain 5000 blocks, of which dave has the 1000 that he should keep. The other nodes fetch some per second.
-func othersBeginAt(oldest, perSecond int64, version, backfill string) change {
+func othersBeginAt(oldest, perSecond int64, backfill string) change {
 	return func(r *replace.Reading) {
 		r.Network.Spec.Storage.KeepBlocks = new(int64(1000))
 		r.Network.Status.Height = 5000
 
 		for i := range r.Network.Status.ValidatorStatuses {
 			v := &r.Network.Status.ValidatorStatuses[i]
-			v.Height, v.Version, v.Backfill = 5000, version, backfill
+			v.Height, v.ExecutedFrom, v.Backfill = 5000, 4201, backfill
 			v.OldestBlock = oldest - perSecond*int64(r.Start.Sub(start)/time.Second)
 			if v.Name == "dave" {
 				v.OldestBlock = 4001
@@ -33,15 +33,14 @@ func TestGuardKeepsTheLastCopy(t *testing.T) {
 		seconds int
 		want    string // "lost" or "refused", with the blocks 4001 to 4200
 	}{
-		"the others have the blocks":     {dave, othersBeginAt(4001, 0, "0.7.0", "Idle"), 1, ""},
-		"they fetch them":                {dave, othersBeginAt(4201, 1, "0.7.0", "Active"), 200, ""},
-		"the flag does not end the wait": {daveAtRisk, othersBeginAt(4201, 1, "0.7.0", "Active"), 200, ""},
-		"under an older operator":        {dave, othersBeginAt(4201, 1, "0.6.0", ""), 200, ""},
-		"a heartbeat is late meanwhile":  {dave, all(othersBeginAt(4201, 1, "0.7.0", "Active"), during(150, 155, statusIsStale)), 200, ""},
-		"they make no progress":          {dave, othersBeginAt(4201, 0, "0.7.0", "Active"), 61, "refused"},
-		"the user accepts that":          {daveAtRisk, othersBeginAt(4201, 0, "0.7.0", "Active"), 61, "lost"},
-		"their release is too old":       {dave, othersBeginAt(4201, 0, "0.5.0", ""), 1, "refused"},
-		"the user accepts that, too":     {daveAtRisk, othersBeginAt(4201, 0, "0.5.0", ""), 1, "lost"},
+		"the others have the blocks":     {dave, othersBeginAt(4001, 0, "Idle"), 1, ""},
+		"they fetch them":                {dave, othersBeginAt(4201, 1, "Active"), 200, ""},
+		"the flag does not end the wait": {daveAtRisk, othersBeginAt(4201, 1, "Active"), 200, ""},
+		"a heartbeat is late meanwhile":  {dave, all(othersBeginAt(4201, 1, "Active"), during(150, 155, statusIsStale)), 200, ""},
+		"they make no progress":          {dave, othersBeginAt(4201, 0, "Active"), 61, "refused"},
+		"the user accepts that":          {daveAtRisk, othersBeginAt(4201, 0, "Active"), 61, "lost"},
+		"they omit their backfill":       {dave, othersBeginAt(4201, 0, ""), 61, "refused"},
+		"the user accepts that, too":     {daveAtRisk, othersBeginAt(4201, 0, ""), 61, "lost"},
 	} {
 		o := runGuard(t, tt.request, tt.cluster)
 
@@ -64,7 +63,7 @@ func TestGuardKeepsTheLastCopy(t *testing.T) {
 func TestRefusalOfARiskNamesTheLoss(t *testing.T) {
 	carolIsDown := editStatus("carol", func(v *v1alpha1.ValidatorStatus) { v.Online, v.Voting = false, false })
 
-	o := runGuard(t, dave, all(othersBeginAt(4201, 0, "0.7.0", "NoSpace"), carolIsDown))
+	o := runGuard(t, dave, all(othersBeginAt(4201, 0, "NoSpace"), carolIsDown))
 	if o.err == nil || !strings.Contains(o.err.Error(), "would vote again") || !strings.Contains(o.err.Error(), "blocks 4001 to 4200") {
 		t.Errorf("got %v", o.err)
 	}
@@ -73,7 +72,7 @@ func TestRefusalOfARiskNamesTheLoss(t *testing.T) {
 // Dave may have decided his newest blocks alone, before they gave the others a quorum.
 func TestGuardKeepsTheNewestBlocks(t *testing.T) {
 	const lagEnds = 20
-	whole := othersBeginAt(4001, 0, "0.7.0", "Idle")
+	whole := othersBeginAt(4001, 0, "Idle")
 	daveIsAhead := editStatus("dave", func(v *v1alpha1.ValidatorStatus) { v.Height++ })
 	othersCatchUp := func(r *replace.Reading) {
 		for i := range r.Network.Status.ValidatorStatuses {
@@ -88,7 +87,7 @@ func TestGuardKeepsTheNewestBlocks(t *testing.T) {
 }
 
 func TestStepWaitsForTheOlderBlocks(t *testing.T) {
-	whole := othersBeginAt(4001, 0, "0.7.0", "Idle")
+	whole := othersBeginAt(4001, 0, "Idle")
 
 	for name, tt := range map[string]struct {
 		request            replace.Request

@@ -36,7 +36,7 @@ func readAt(now time.Time, changes ...change) replace.Reading {
 		host := fmt.Sprint("h", i+1)
 		r.Network.Spec.Validators = append(r.Network.Spec.Validators, v1alpha1.Validator{Name: name, Stake: 1})
 		r.Network.Status.ValidatorStatuses = append(r.Network.Status.ValidatorStatuses, v1alpha1.ValidatorStatus{
-			Name: name, Host: host, Stake: 1, EffectiveStake: 1, Height: 10, Online: true, Voting: true,
+			Name: name, Host: host, Stake: 1, EffectiveStake: 1, Height: 10, ExecutedFrom: 1, Online: true, Voting: true,
 		})
 		r.Pods[name] = oldPod(host)
 		r.Hosts[host] = replace.Host{

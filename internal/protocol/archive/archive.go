@@ -1,5 +1,9 @@
-// Package archive protects the history of a chain. It has the rule for the last copy of a block, which all that delete the
-// data of a node ask: see PlanDeletion. It also finds the archive nodes that cannot continue their history, or soon will not.
+// Package archive protects the history of a chain.
+//
+// Before a move, a wipe, a replacement or a removal deletes the data of a node, PlanDeletion finds the blocks that no other
+// node stores. Guard turns that result into a decision to proceed, wait or refuse.
+//
+// Warnings finds the archive nodes that lack blocks which their peers have pruned, or will soon prune.
 package archive
 
 import (
@@ -11,9 +15,9 @@ import (
 )
 
 const (
-	// A node that keeps all blocks only grows, so it gets an early warning: with less than both a third of its volume and 2 GiB free.
+	// An archive only grows, so it gets an early warning: when less than a third of its volume and less than 2 GiB are free.
 	lowSpaceDivisor, lowSpaceBytes = 3, 2 << 30
-	// One that prunes can stay at any size. It gets a warning below both a sixth of its volume and 1 GiB.
+	// A node that prunes can stay at any size. It gets a warning when less than a sixth of its volume and less than 1 GiB are free.
 	prunedLowSpaceDivisor, prunedLowSpaceBytes = 6, 1 << 30
 	// maxUsualLag is the number of blocks by which healthy nodes can differ in one poll.
 	maxUsualLag = 20
@@ -48,8 +52,8 @@ type Warning struct {
 	Message string // with the name of the node and the remedy
 }
 
-// ExplainGap describes a node that keeps all blocks, and cannot get those from one height to another. That is the default,
-// so the text names no setting.
+// ExplainGap describes an archive that cannot fetch a range of blocks. Nodes keep all blocks by default, so the text names
+// no setting.
 func ExplainGap(from, to uint64) string {
 	return fmt.Sprintf("the node lacks blocks %d to %d, which its reachable peers have pruned: start a node that has them; "+
 		"or, to give up its history, delete its data directory", from, to)
@@ -71,8 +75,8 @@ func LowOnSpace(nodes []Node) (low []Node) {
 	return low
 }
 
-// DiskWarnings returns a line for each disk that runs short, for nodes on one host. Their polls differ in the free space, so
-// equal sizes count as the same disk.
+// DiskWarnings returns a line for each disk that is low on space. The nodes must run on one host. Disks of equal size count
+// as the same disk: the free space cannot identify a disk, because it changes between polls.
 func DiskWarnings(nodes []Node) (lines []string) {
 	isReported := map[uint64]bool{}
 	for _, n := range LowOnSpace(nodes) {
@@ -135,8 +139,8 @@ func checkBlocks(n Node, nodes []Node) (kind Kind, text string) {
 	return Behind, fmt.Sprintf("the archive lacks blocks %d to %d, which its peers will soon prune: %s", height+1, best.Height, remedy)
 }
 
-// keepsForNow reports whether a block is in the newer half of those that a responding node keeps. With keepBlocks 1000,
-// block 100 is at risk from height 600 on.
+// keepsForNow reports whether a responding node will not prune a block soon: the block is in the newer half of the blocks
+// that the node keeps. With keepBlocks 1000, block 100 is at risk from height 600 on.
 func (n Node) keepsForNow(height uint64) bool {
 	s := n.Status
 	if s.EarliestHeight > height {

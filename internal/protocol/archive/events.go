@@ -19,10 +19,6 @@ func LostEvents(d Deletion) (gaps Verdict) {
 
 	for _, node := range d.Nodes {
 		// A node that does not respond may have executed all its blocks, unless its last report says otherwise.
-		if node.Status != nil && !node.reportsExecution() {
-			continue
-		}
-
 		protected := node.mayHaveExecuted(d.Head)
 		protected.First = max(protected.First, d.firstKeptBy(node))
 
@@ -52,9 +48,6 @@ func (d Deletion) firstKeptBy(h Holder) uint64 {
 	}
 	return floor(d.Head, d.KeepBlocks)
 }
-
-// reportsExecution reports whether ExecutedFrom is known. Heights begin at 1.
-func (h Holder) reportsExecution() bool { return h.ExecutedFrom > 0 }
 
 // mayHaveExecuted returns the stored blocks, except those that the node has reported as backfilled.
 func (h Holder) mayHaveExecuted(head uint64) Range {

@@ -41,21 +41,12 @@ func TestLostEvents(t *testing.T) {
 		"a peer has pruned more":             {whole, holders{executing(5101, 5101)}, proceeds},
 		"a peer is behind":                   {whole, holders{lagging}, proceeds},
 		"some blocks are lost as a whole":    {whole, holders{executing(5301, 5501)}, "lose blocks 5301 to 5500"},
-		"the node does not report execution": {unreported, holders{backfilled}, proceeds},
+		"the node does not report execution": {unreported, holders{backfilled}, loses},
 		"a peer does not report it":          {whole, holders{backfilled, unreported}, proceeds},
 	} {
 		if got := decision(archive.LostEvents(deletion(tt.node, tt.peers...))); got != tt.want {
 			t.Errorf("%s: got %q, want %q", name, got, tt.want)
 		}
-	}
-}
-
-func TestNodeWithoutAReportHidesNoLostEventsOfAnother(t *testing.T) {
-	d := deletion(from(4000, archive.Idle), executing(4000, 5501))
-	d.Nodes = append(d.Nodes, executing(4000, 4000))
-
-	if got := decision(archive.LostEvents(d)); got != "lose blocks 5001 to 5500" {
-		t.Errorf("got %q", got)
 	}
 }
 

@@ -41,8 +41,9 @@ func TestGuard(t *testing.T) {
 		"it fetches the blocks":     {isFetchedFrom(executing(4000, 5101)), "proceed after 100", "proceed after 100"},
 		"but not their events":      {isFetchedFrom(whole), "refuse after 0", "lose after 100"},
 		"it has done so":            {stays(whole, executing(4000, 5101)), "refuse after 0", "lose after 0"},
-		"it makes no progress":      {stays(from(4000, idle), from(5101, archive.Active)), "refuse after 60", "lose after 60"},
+		"it makes no progress":      {stays(executing(4000, 5101), from(5101, archive.Active)), "refuse after 60", "lose after 60"},
 		"it never begins":           {stays(whole, from(5101, idle)), "refuse after 60", "lose after 60"},
+		"it omits its backfill":     {stays(whole, from(5101, archive.NewBackfill(nil, true).State)), "refuse after 60", "lose after 60"},
 		"its volume is too small":   {stays(whole, from(5101, archive.NoSpace)), "refuse after 0", "lose after 0"},
 		"there is no other archive": {stays(asArchive(from(1, idle)), whole), "refuse after 0", "lose after 0"},
 		"there is no peer":          {stays(whole), "refuse after 0", "lose after 0"},
@@ -68,7 +69,7 @@ func TestGuard(t *testing.T) {
 func TestGuardAgreesWithASearch(t *testing.T) {
 	const head = 60
 	random := rand.New(rand.NewPCG(1, 2))
-	states := []archive.BackfillState{archive.Idle, archive.Blocked, archive.Unsupported}
+	states := []archive.BackfillState{archive.Idle, archive.Blocked, archive.NoSpace}
 
 	for range 2000 {
 		keepBlocks := []uint64{0, 40}[random.IntN(2)]

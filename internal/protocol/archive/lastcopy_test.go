@@ -51,7 +51,7 @@ func decision(v archive.Verdict) string {
 
 // The chain has 6000 blocks, and keepBlocks protects those from 5001 on.
 func TestPlanDeletion(t *testing.T) {
-	const idle, active, old, full = archive.Idle, archive.Active, archive.Unsupported, archive.NoSpace
+	const idle, active, full = archive.Idle, archive.Active, archive.NoSpace
 	const waits, loses = "wait for blocks 5001 to 5500", "lose blocks 5001 to 5500"
 	whole := from(3000, idle)
 	silent := archive.Holder{LastOldest: 3000}
@@ -61,25 +61,23 @@ func TestPlanDeletion(t *testing.T) {
 		peers holders
 		want  string
 	}{
-		"a peer has pruned more":          {whole, holders{from(5001, idle)}, "proceed"},
-		"it is ahead of the known head":   {whole, holders{holding(5101, 6100, idle)}, "proceed"},
-		"it was polled earlier":           {whole, holders{holding(4000, 5900, idle)}, "proceed"},
-		"two peers have a part each":      {whole, holders{holding(1, 5500, old), from(5501, old)}, "proceed"},
-		"no node has the older blocks":    {from(5501, idle), holders{from(5501, idle)}, "proceed"},
-		"the node has no blocks":          {holding(1, 0, idle), nil, "proceed"},
-		"a peer is fetching":              {whole, holders{from(5501, old), from(5800, active)}, waits},
-		"it has just started":             {whole, holders{from(5501, idle)}, waits},
-		"it has no block yet":             {whole, holders{holding(1, 0, idle)}, "wait for blocks 5001 to 6000"},
-		"it has only a snapshot":          {whole, holders{holding(6001, 6000, idle)}, "wait for blocks 5001 to 6000"},
-		"it reports an obstacle":          {whole, holders{from(5501, archive.Blocked)}, waits},
-		"the operator does not report it": {whole, holders{from(5501, archive.Unreported)}, waits},
-		"a copy does not respond":         {whole, holders{silent, from(5501, active)}, waits},
-		"the node does not respond":       {silent, holders{from(5501, idle)}, waits},
-		"it stopped long ago":             {archive.Holder{Node: archive.Node{LastHeight: 5000}}, holders{from(5501, idle)}, "proceed"},
-		"the peers are too old":           {whole, holders{from(5501, old)}, loses},
-		"their volumes are too small":     {whole, holders{from(5501, full)}, loses},
-		"its own is small, too":           {from(5450, full), holders{from(5501, full)}, "lose blocks 5450 to 5500"},
-		"it is the only node":             {whole, nil, "lose blocks 5001 to 6000"},
+		"a peer has pruned more":        {whole, holders{from(5001, idle)}, "proceed"},
+		"it is ahead of the known head": {whole, holders{holding(5101, 6100, idle)}, "proceed"},
+		"it was polled earlier":         {whole, holders{holding(4000, 5900, idle)}, "proceed"},
+		"two peers have a part each":    {whole, holders{holding(1, 5500, idle), from(5501, idle)}, "proceed"},
+		"no node has the older blocks":  {from(5501, idle), holders{from(5501, idle)}, "proceed"},
+		"the node has no blocks":        {holding(1, 0, idle), nil, "proceed"},
+		"a peer is fetching":            {whole, holders{from(5501, idle), from(5800, active)}, waits},
+		"it has just started":           {whole, holders{from(5501, idle)}, waits},
+		"it has no block yet":           {whole, holders{holding(1, 0, idle)}, "wait for blocks 5001 to 6000"},
+		"it has only a snapshot":        {whole, holders{holding(6001, 6000, idle)}, "wait for blocks 5001 to 6000"},
+		"it reports an obstacle":        {whole, holders{from(5501, archive.Blocked)}, waits},
+		"a copy does not respond":       {whole, holders{silent, from(5501, active)}, waits},
+		"the node does not respond":     {silent, holders{from(5501, idle)}, waits},
+		"it stopped long ago":           {archive.Holder{Node: archive.Node{LastHeight: 5000}}, holders{from(5501, idle)}, "proceed"},
+		"their volumes are too small":   {whole, holders{from(5501, full)}, loses},
+		"its own is small, too":         {from(5450, full), holders{from(5501, full)}, "lose blocks 5450 to 5500"},
+		"it is the only node":           {whole, nil, "lose blocks 5001 to 6000"},
 
 		"another archive has all":      {asArchive(from(1, idle)), holders{asArchive(from(1, idle))}, "proceed"},
 		"it is fetching":               {asArchive(from(1, idle)), holders{asArchive(from(100, active))}, "wait for blocks 1 to 99"},
@@ -104,7 +102,7 @@ func TestAllBlocksAreProtectedUntilTheChainExceedsKeepBlocks(t *testing.T) {
 }
 
 func TestLossIsNamedOnlyForTheNodeThatHasTheLastCopy(t *testing.T) {
-	d := deletion(from(3000, archive.Idle), from(5501, archive.Unsupported))
+	d := deletion(from(3000, archive.Idle), from(5501, archive.NoSpace))
 	d.Nodes = append(d.Nodes, from(5501, archive.Idle))
 	d.Nodes[1].Name = "newcomer"
 	gaps := archive.PlanDeletion(d)
@@ -179,14 +177,10 @@ func TestWatch(t *testing.T) {
 		"slow progress":            {1, slow, "300 proceed"},
 		"none":                     {1, stuck(archive.Active), "60 stop at blocks 5061 to 5900"},
 		"an obstacle":              {1, stuck(archive.Blocked), "60 stop at blocks 5061 to 5900"},
-		"an old operator":          {1, stuck(archive.Unreported), "60 stop at blocks 5061 to 5900"},
-		"with full volumes":        {5800, stuck(archive.Unreported), "60 lose blocks 5800 to 5900"},
 		"the peer never begins":    {1, stuck(archive.Idle), "60 lose blocks 5061 to 5900"},
 		"it restarts in a stall":   {1, until(59, stuck(archive.Active), stuck(archive.Idle)), "119 lose blocks 5120 to 5900"},
 		"it misses some polls":     {1, until(10, slow, until(20, none, slow)), "300 proceed"},
 		"it is gone":               {1, until(10, slow, none), "70 lose blocks 5071 to 6070"},
-		"only an old one is left":  {1, until(10, slow, stuck(archive.Unsupported)), "70 lose blocks 5071 to 5900"},
-		"it was old all along":     {1, stuck(archive.Unsupported), "0 lose blocks 5001 to 5900"},
 		"only another one fetches": {1, func(s uint64) holders { return append(slow(s), holding(5801, 6000+s, archive.Active)) }, "300 proceed"},
 	} {
 		var w archive.Watch
@@ -219,7 +213,6 @@ func TestPlanRestoration(t *testing.T) {
 		"it has all that peers do": {from(5501, archive.Idle), holders{from(5501, archive.Idle), {}}, "proceed"},
 		"an offer leaves a hole":   {from(5501, archive.Idle), holders{holding(1, 5499, archive.Idle)}, "proceed"},
 		"an archive wants more":    {asArchive(from(5001, archive.Active)), whole, "wait for blocks 3000 to 5000"},
-		"its release is too old":   {from(5501, archive.Unsupported), whole, "lose blocks 5001 to 5500"},
 		"its volume holds no more": {from(5501, archive.NoSpace), whole, "lose blocks 5001 to 5500"},
 	} {
 		if got := decision(archive.PlanRestoration(deletion(tt.node, tt.peers...))); got != tt.want {
@@ -233,13 +226,13 @@ func TestBackfillOf(t *testing.T) {
 		change func(*message.Status)
 		want   archive.BackfillState
 	}{
-		"it prunes for space":    {func(*message.Status) {}, archive.NoSpace},
-		"it has just started":    {func(s *message.Status) { s.StartedAt = s.Time }, archive.Idle},
-		"it has keepBlocks":      {func(s *message.Status) { s.EarliestHeight = 5001 }, archive.Idle},
-		"it has space":           {func(s *message.Status) { s.Disk.Free = 500 }, archive.Idle},
-		"and an obstacle":        {func(s *message.Status) { s.Disk.Free, s.Backfill.Obstacle = 500, "why" }, archive.Blocked},
-		"it fetches even so":     {func(s *message.Status) { s.Backfill.Active = true }, archive.Active},
-		"its release is too old": {func(s *message.Status) { s.Backfill = nil }, archive.Unsupported},
+		"it prunes for space": {func(*message.Status) {}, archive.NoSpace},
+		"it has just started": {func(s *message.Status) { s.StartedAt = s.Time }, archive.Idle},
+		"it has keepBlocks":   {func(s *message.Status) { s.EarliestHeight = 5001 }, archive.Idle},
+		"it has space":        {func(s *message.Status) { s.Disk.Free = 500 }, archive.Idle},
+		"and an obstacle":     {func(s *message.Status) { s.Disk.Free, s.Backfill.Obstacle = 500, "why" }, archive.Blocked},
+		"it fetches even so":  {func(s *message.Status) { s.Backfill.Active = true }, archive.Active},
+		"it omits the field":  {func(s *message.Status) { s.Backfill = nil }, archive.Idle},
 	} {
 		s := &message.Status{
 			Height: 6000, EarliestHeight: 5501, KeepBlocks: 1000, Disk: message.Disk{Size: 1000, Free: 250}, Backfill: &message.Backfill{},

@@ -24,7 +24,7 @@ type setup struct {
 	isBlind         bool   // the operator may not read Nodes and volumes
 	maxDowntime     second // of an operator that has ended in a reconcile
 
-	canBackfill  bool   // the images are newer than release 0.5.0
+	canBackfill  bool   // the nodes fetch older blocks, and report that
 	backfillRate uint64 // in blocks a second
 }
 
