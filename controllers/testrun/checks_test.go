@@ -140,10 +140,7 @@ func TestChecks(t *testing.T) {
 		load       = "load: {rate: 10}\n"
 		fast       = `always: "load.p99 < duration('5s')"`
 	)
-	old := allNodes(func(n testrun.Node) {
-		n.Status.StartedAt = 0
-		n.Faults.Misbehavior = message.Misbehavior{}
-	})
+	ignoreMisbehavior := allNodes(func(n testrun.Node) { n.Faults.Misbehavior = message.Misbehavior{} })
 	crash := process(testrun.Process{Instance: "first", Crashes: 1, Exit: "exit code 2"})
 	replaced := later(process(testrun.Process{Instance: "second"}))
 
@@ -330,11 +327,7 @@ func TestChecks(t *testing.T) {
 		"a node that is not restored": {
 			wipe, func(n *network, _ *testrun.Observation) { n.blocks["dave"] = 1 }, "Failed", "was not restored",
 		},
-		"old nodes":                     {noQuorum, old, "Passed", "no message crosses"},
-		"old nodes that must misbehave": {equivocate, old, "Error", "dave runs a version of posnet that cannot"},
-		"old nodes after an edit": {
-			`steps: [{name: a, apply: {image: old}}, {name: b, censor: [bob]}]`, old, "Error", "bob runs a version",
-		},
+		"nodes that ignore an order to misbehave": {equivocate, ignoreMisbehavior, "Error", "dave has not accepted the order"},
 
 		"fast transfers": {load + `steps: [{name: a, ` + fast + `}]`, transfers(1000), "Passed", "none twice"},
 		"transfers that wait": {

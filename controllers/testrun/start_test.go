@@ -204,29 +204,6 @@ func TestStartNeedsConsentToHarm(t *testing.T) {
 	}
 }
 
-func TestStartRejectsMisbehaviorOfAnOldNode(t *testing.T) {
-	for name, tt := range map[string]struct {
-		steps    string
-		isPaused bool
-		want     string
-	}{
-		"the old node":          {"{name: a}, {name: b, censor: [dave]}", false, `Error: step "b": dave runs a version of posnet`},
-		"another node":          {"{name: a, censor: [bob]}", false, "Running"},
-		"an edit may update":    {"{name: a, apply: {image: new}}, {name: b, censor: [dave]}", false, "Running"},
-		"the edit is too late":  {"{name: a, censor: [dave]}, {name: b, apply: {image: new}}", false, `Error: step "a": dave runs`},
-		"a rollout may be open": {"{name: a, censor: [dave]}", true, "Waiting"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			p := newPollFixture(t, "steps: ["+tt.steps+"]")
-			p.Spec.Paused = tt.isPaused
-			p.change = func(_ *network, o *testrun.Observation) { o.Nodes["dave"].Status.StartedAt = 0 }
-
-			p.poll(pollInterval)
-			p.want(tt.want)
-		})
-	}
-}
-
 func TestStartFailsAtAViolation(t *testing.T) {
 	p := newPollFixture(t, "steps: [{name: a}]")
 	p.change = func(_ *network, o *testrun.Observation) { o.Violation = "a fork" }

@@ -179,7 +179,7 @@ func mine(u *user) {
 	}
 }
 
-var miningFailure = regexp.MustCompile("the chain is halted|no node responds|too old to mine")
+var miningFailure = regexp.MustCompile("the chain is halted|no node responds")
 
 // sendLoad relies on the command, which fails unless each transfer is committed once.
 func sendLoad(u *user) {

@@ -338,33 +338,12 @@ func TestAwaitsEvidence(t *testing.T) {
 
 	reworded := p.Status(nodes, nil)[0]
 	reworded.Message = "other words"
-	legacy := v1alpha1.FaultStatus{Message: "the chain continues; no evidence yet against d: that needs a vote while the fault lasts"}
-	if !livefault.LacksEvidence(&reworded) || !livefault.LacksEvidence(&legacy) {
-		t.Errorf("%+v or %+v awaits no evidence", reworded, legacy)
+	if !livefault.LacksEvidence(&reworded) {
+		t.Errorf("%+v awaits no evidence", reworded)
 	}
 
 	nodes["a"].Equivocators = []message.Equivocator{{Name: "d"}}
 	if s := p.Status(nodes, nil)[0]; livefault.LacksEvidence(&s) {
 		t.Errorf("%+v still awaits evidence", s)
-	}
-}
-
-// A node of 0.2.0 gets the fault of a link only after that link exists.
-func TestGapAtALinkToANewNode(t *testing.T) {
-	for fault, hasGap := range map[string]bool{"cut a:": true, "delay 1s": true, "cut b:": false, "cut a:b": false, "withhold a": false} {
-		n := newNetwork(1, 1, 1)
-		request := livefault.NewRequest(fault, start, time.Minute)
-		n.Status.Faults = []v1alpha1.FaultStatus{{Fault: fault, Until: metav1.NewTime(request.Until), State: v1alpha1.FaultActive}}
-		nodes := map[string]*message.Status{"a": {}, "b": {StartedAt: 1}, "c": {StartedAt: 1}}
-
-		if got := n.Plan([]livefault.Request{request}, start).Status(nodes, nil)[0]; got.Gap != "" {
-			t.Errorf("%s has the gap %q without an edit", fault, got.Gap)
-		}
-
-		n.Generation++
-		n.Spec.Validators = append(n.Spec.Validators, v1alpha1.Validator{Name: "d"})
-		if got := n.Plan([]livefault.Request{request}, start).Status(nodes, nil)[0]; (got.Gap != "") != hasGap {
-			t.Errorf("%s has the gap %q", fault, got.Gap)
-		}
 	}
 }

@@ -219,9 +219,6 @@ func TestRejectionOfAnOrder(t *testing.T) {
 		rejection message.Response
 		want      string // empty: the run repeats the order
 	}{
-		"an old node": {
-			message.Response{Status: message.StatusNotFound, Reason: message.ReasonUnknownOperation}, "the node of b is too old to mine",
-		},
 		"another authority":  {message.Response{Status: message.StatusForbidden, Error: "not signed"}, "b rejects the order to mine"},
 		"an invalid order":   {message.Response{Status: message.StatusBadRequest, Error: "too high"}, "too high"},
 		"an overloaded node": {message.Response{Status: message.StatusServiceUnavailable, Error: "overloaded"}, ""},
