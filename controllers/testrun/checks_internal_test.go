@@ -50,14 +50,14 @@ func TestChecklistIsPlannedAgainOnlyBeforeTheFirstStep(t *testing.T) {
 	})
 }
 
-func TestChecklistTrustsTheStepsThatPassedUnderAnOlderOperator(t *testing.T) {
+func TestChecklistClaimsNothingOfStepsWithoutStoredChecks(t *testing.T) {
 	f := viewOf("{stop: [dave]}, {stop: [dave]}, {name: later, stop: [dave]}")
 	f.status.Steps[0].Verdict = v1alpha1.VerdictPassed
 	f.status.Checks = nil
 
 	f.test.Plan(f.status)
 
-	for step, want := range map[string]v1alpha1.CheckResult{"a": "Held", "b": "Unknown", "later": "Unknown"} {
+	for step, want := range map[string]v1alpha1.CheckResult{"a": "Unknown", "b": "Unknown", "later": "Unknown"} {
 		if got := f.check(step, "stop").Result; got != want {
 			t.Errorf("the check of step %s is %s, want %s", step, got, want)
 		}

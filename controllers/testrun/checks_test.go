@@ -280,7 +280,7 @@ func TestChecks(t *testing.T) {
 			},
 			"Passed", "all steps passed",
 		},
-		"a test that an older operator began": {
+		"a stored status without checks and counters": {
 			noQuorum,
 			func(n *network, _ *testrun.Observation) {
 				if n.now.Sub(start) == 30*time.Second {
@@ -289,7 +289,7 @@ func TestChecks(t *testing.T) {
 					n.test.Status.Network.Counters = nil
 				}
 			},
-			"Passed", "under an older operator",
+			"Error", "the check until was not decided",
 		},
 
 		"equivocation": {equivocate, later(evidence("bob", "dave")), "Passed", "with evidence at height 2"},

@@ -55,16 +55,16 @@ func TestFinalCheckOutlastsCommand(t *testing.T) {
 		verdict v1alpha1.Verdict
 		minutes int // until the verdict
 	}{
-		"always":              {"height < 90", between(0, 0, nil), "Failed", 3},
-		"agreement":           {"true", between(3*time.Minute, end, fork), "Failed", 3},
-		"a short absence":     {"true", between(3*time.Minute, 210*time.Second, loseDave), "Passed", 5},
-		"a long absence":      {"true", between(3*time.Minute, end, loseDave), "Failed", 4},
-		"a halt":              {"true", between(3*time.Minute, end, halt), "Failed", 6},
-		"an expired lease":    {"true", between(2*time.Minute, end, expire), "Passed", 2},
-		"a stuck record":      {"true", beforeExit, "Passed", 6},
-		"a stuck payment":     {"true || balance.dev0 > 0", beforeExit, "Error", 6},
-		"records of the load": {"true", afterExit, "Passed", 5},
-		"an old node's pool":  {"true", recordInPool(0), "Passed", 5},
+		"always":                   {"height < 90", between(0, 0, nil), "Failed", 3},
+		"agreement":                {"true", between(3*time.Minute, end, fork), "Failed", 3},
+		"a short absence":          {"true", between(3*time.Minute, 210*time.Second, loseDave), "Passed", 5},
+		"a long absence":           {"true", between(3*time.Minute, end, loseDave), "Failed", 4},
+		"a halt":                   {"true", between(3*time.Minute, end, halt), "Failed", 6},
+		"an expired lease":         {"true", between(2*time.Minute, end, expire), "Passed", 2},
+		"a stuck record":           {"true", beforeExit, "Passed", 6},
+		"a stuck payment":          {"true || balance.dev0 > 0", beforeExit, "Error", 6},
+		"records of the load":      {"true", afterExit, "Passed", 5},
+		"a payment without a time": {"true || balance.dev0 > 0", recordInPool(0), "Error", 6},
 	} {
 		t.Run(name, func(t *testing.T) {
 			n := newNetwork(t, `always: "`+tt.always+`"`+"\nsteps: [{name: a, for: 1s}]")
@@ -197,20 +197,19 @@ func TestCommandSettlesWhenNoPoolHasItsRecords(t *testing.T) {
 	const open, settled = "/settlement Unknown", "/settlement Held: the command has exited, and no pool has an earlier record"
 
 	for name, tt := range map[string]struct {
-		arrival time.Duration // of a record, after the exit
-		isOld   bool          // the node does not report that time
-		blocks  int           // after the exit
-		want    string
+		arrival   time.Duration // of a record, after the exit
+		lacksTime bool          // the node does not report that time
+		blocks    int           // after the exit
+		want      string
 	}{
-		"a record from the exit":      {0, false, 3, open},
-		"a later record":              {time.Millisecond, false, 1, settled},
-		"an old node, after 2 blocks": {0, true, 2, open},
-		"an old node, after 3 blocks": {0, true, 3, settled},
+		"a record from the exit":  {0, false, 3, open},
+		"a later record":          {time.Millisecond, false, 1, settled},
+		"a record without a time": {0, true, 3, open},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := commandExited(t, "true")
 			p.change = recordInPool(message.Timestamp(types.TimeOf(p.now.Add(tt.arrival))))
-			if tt.isOld {
+			if tt.lacksTime {
 				p.change = recordInPool(0)
 			}
 

@@ -197,7 +197,7 @@ func TestBlockBeforeTheEndOfAnEditIsNoLiveness(t *testing.T) {
 	}
 }
 
-func TestWaitingTestOfAnOlderOperator(t *testing.T) {
+func TestWaitingTestWithoutAStoredNetwork(t *testing.T) {
 	n := newNetwork(t, `steps: [{name: a, for: 1s}]`)
 	n.test.Status.StartTime = &metav1.MicroTime{Time: start}
 

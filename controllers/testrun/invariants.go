@@ -63,7 +63,7 @@ func (v invariants) hold(prefix string) {
 }
 
 // observeEvidence counts new evidence, and describes that which the test did not order. Nodes store a
-// limited number of pieces, so the heights reveal new ones. Older nodes report the number only.
+// limited number of pieces, so the heights reveal new ones. Evidence that no node lists by name counts, too.
 func (v invariants) observeEvidence() string {
 	seen := v.status.Network
 	ordered := v.orderedEquivocators()

@@ -48,7 +48,7 @@ func TestInvariantsViolateTheirOwnChecks(t *testing.T) {
 		{"the only witness with a status", viewOf("").down("alice", "carol").accuses("bob", 15).with(old), "dave at height 15"},
 		{"evidence against itself", viewOf("").accuses("dave", 15), ""},
 		{"ordered evidence", viewOf(ordered).accuses("bob", 15), ""},
-		{"the count of an old node", viewOf("").stores("bob", 2), "Failed signatures: validators equivocated 2 times"},
+		{"a count without names", viewOf("").stores("bob", 2), "Failed signatures: validators equivocated 2 times"},
 		{"a ban", viewOf("").punished("dave", v1alpha1.ValidatorBanned), "Failed signatures: validators were banned"},
 		{"an ordered ban", viewOf(ordered).punished("dave", v1alpha1.ValidatorBanned), ""},
 	}.expectText(t, func(f viewFixture) string { return viewOutcome(invariants(f).observe()) })

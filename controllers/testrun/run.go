@@ -75,8 +75,8 @@ func (r *run) beginTest() {
 	r.beginStep()
 }
 
-// ensureBaseline makes the test ignore what has happened before this observation, unless it has a baseline. A test
-// that an older operator began has none.
+// ensureBaseline makes the test ignore what has happened before this observation, unless it has a baseline. The
+// stored status of a running test can lack one.
 func (r *run) ensureBaseline() {
 	seen := r.status.Network
 	if seen.Chain == nil {
@@ -93,7 +93,7 @@ func (r *run) ensureBaseline() {
 		p := r.Processes[v.Name]
 		seen.Counters[v.Name] = v1alpha1.TestNodeCounters{
 			Instance: p.Instance, Crashes: int64(p.Crashes), Won: v.Won, Missed: v.Missed,
-			EvidenceHeight: max(evidence[v.Name], seen.Height), // older nodes do not list their evidence
+			EvidenceHeight: max(evidence[v.Name], seen.Height),
 		}
 	}
 }

@@ -28,7 +28,7 @@ func (w voteWatch) observe() {
 	}
 }
 
-// owesVotes reports whether a node has stake, and a peer whose release reports votes.
+// owesVotes reports whether a node has stake, and a peer that could report its votes.
 func (w voteWatch) owesVotes(n *v1alpha1.TestedNode) bool {
 	_, hasWitness := w.Ledger.Votes[n.Name]
 	return hasWitness && n.Stake > 0 && n.Staking.State != v1alpha1.ValidatorBanned && !w.isOutrun()

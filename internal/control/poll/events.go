@@ -17,8 +17,8 @@ const (
 	maxEventEntries, maxEventPages = 5000, 50
 )
 
-// readEvents adds the events to consecutive blocks, as far as a node has them. It is no error if the node is of a
-// release without events.
+// readEvents adds the events to consecutive blocks, as far as a node has them. It is no error if the node lacks
+// them, for example because it has just pruned the blocks.
 func readEvents(ctx context.Context, c Client, blocks []testrun.Block, validators int) error {
 	q := message.EventQuery{
 		From: blocks[0].Height, To: blocks[len(blocks)-1].Height, Newest: true,

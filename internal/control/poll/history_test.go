@@ -62,6 +62,10 @@ func (n *chainNode) Draw(context.Context, uint64, int) (message.Draw, error) {
 	return message.Draw{Order: n.order}, n.drawErr
 }
 
+func (n *chainNode) Validators(context.Context, uint64) (message.Validators, error) {
+	return message.Validators{}, nil
+}
+
 func eventsOf(height uint64) (list []message.ChainEvent) {
 	for i := range uint32(height % 3) {
 		list = append(list, message.ChainEvent{Height: height, Index: i, Kind: message.EventJail})
@@ -214,13 +218,13 @@ func TestOlderBlocksLackTheirEventsAfterTooManyEntries(t *testing.T) {
 }
 
 func TestBlocksWithoutEvents(t *testing.T) {
-	oldRelease := &chainNode{newest: 5, eventsErr: message.Errorf(message.StatusNotFound, "There is no operation")}
-	blocks := readBlocks(oldRelease, 5, 4)
+	pruning := &chainNode{newest: 5, eventsErr: message.Errorf(message.StatusNotFound, "The block is pruned")}
+	blocks := readBlocks(pruning, 5, 4)
 	if len(blocks) != 2 || blocks[0].HasEvents || blocks[1].HasEvents || blocks[1].Events != nil {
-		t.Errorf("of a release without events: %+v", blocks)
+		t.Errorf("of a node without events: %+v", blocks)
 	}
-	if oldRelease.requests != 2 {
-		t.Errorf("it got %d requests, want one for the winners and one for the events", oldRelease.requests)
+	if pruning.requests != 2 {
+		t.Errorf("it got %d requests, want one for the winners and one for the events", pruning.requests)
 	}
 
 	endless := &chainNode{newest: 5, alterEvents: func(p *message.EventPage) { p.Next = "3" }}

@@ -22,11 +22,10 @@ type sweeper struct {
 	busy       types.Account // one of the load; zero: none is known
 }
 
-// canCompare reports whether the nodes should give the same responses. They must have executed all blocks, and need a release
-// from 0.3.0 on, which has brought RuleHolds.
+// canCompare reports whether the nodes should give the same responses. They must have executed all blocks.
 func (s sweeper) canCompare() bool {
 	_, canConnect := s.transport.(Connector)
-	isComparable := func(n *Node) bool { return n.Status.FirstExecutedHeight() <= 1 && n.Status.RuleHolds != nil }
+	isComparable := func(n *Node) bool { return n.Status.FirstExecutedHeight() <= 1 }
 
 	return canConnect && isComparable(s.node) && isComparable(s.peer)
 }

@@ -27,7 +27,6 @@ func newSweptNetwork() *sweptNetwork {
 	n := &sweptNetwork{probedNetwork: newProbedNetwork(""), results: map[message.Op]string{}}
 	n.transport = n
 	n.changeAll(func(n *scriptedNode) {
-		n.status.RuleHolds = new(true)
 		n.status.EarliestHeight = 1
 	})
 
@@ -116,12 +115,11 @@ func TestProbeComparesTheNodeWithItsPeer(t *testing.T) {
 	}
 }
 
-func TestProbeComparesOnlyRecentReleasesWithAllBlocks(t *testing.T) {
+func TestProbeComparesOnlyNodesWithAllBlocks(t *testing.T) {
 	for name, change := range map[string]func(*sweptNetwork){
 		"the node has pruned": func(n *sweptNetwork) { n.node.status.EarliestHeight = 2 },
 		"the peer has pruned": func(n *sweptNetwork) { n.peer.status.EarliestHeight = 2 },
 		"it has backfilled":   func(n *sweptNetwork) { n.node.status.Backfill = &message.Backfill{ExecutedFrom: 2} },
-		"an old release":      func(n *sweptNetwork) { n.node.status.RuleHolds = nil },
 		"no sockets":          func(n *sweptNetwork) { n.transport = n.script },
 	} {
 		n := newSweptNetwork()

@@ -68,7 +68,7 @@ type query struct {
 
 	local      string // the fields that may differ between nodes, separated by spaces
 	isOfHead   bool   // the response describes the newest block of the node, and not that of the subject
-	isRequired bool   // all releases have a result
+	isRequired bool   // each node that stores the block has a result
 }
 
 // queries returns all that a network supports. Names are local, because a node may not know a former validator.
@@ -123,7 +123,7 @@ func accountQueries(account types.Account, network *message.Status) []query {
 	return list
 }
 
-// send returns false if a node has no response that can be compared, for example because its release is too old.
+// send returns false if a node has no response that can be compared, for example because it is overloaded.
 func (q query) send(ctx context.Context, c Client) (r response, ok bool) {
 	caller, ok := c.(Caller)
 	if !ok {
@@ -156,7 +156,7 @@ func (q query) send(ctx context.Context, c Client) (r response, ok bool) {
 	return r, ok
 }
 
-// readHead returns the height that a response describes; false: its index is incomplete.
+// readHead returns the height that a response describes; false: it is overloaded.
 func readHead(raw json.RawMessage) (uint64, bool) {
 	var r struct {
 		Head  uint64

@@ -11,10 +11,9 @@ import (
 const witnessesPerPoll = 2
 
 // readVotes returns the newest height at which peers have received the votes of each node. It has no entry for a node
-// without a peer that reports votes.
+// without a peer that responds.
 func (p *Poller) readVotes(ctx context.Context, t Transport) map[string]uint64 {
-	// RuleHolds came with the same release as VoteHeight.
-	witnesses := p.selectNodes(witnessesPerPoll, func(n *Node) bool { return n.Status.RuleHolds != nil })
+	witnesses := p.selectNodes(witnessesPerPoll, func(*Node) bool { return true })
 
 	votes := map[string]uint64{}
 	for _, witness := range witnesses {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"maps"
+	"slices"
 	"testing"
 	"time"
 
@@ -14,7 +15,6 @@ import (
 func reportVotes(s *script, witnesses ...int) {
 	for _, i := range witnesses {
 		n := s.nodes[target(i).Name]
-		n.status.RuleHolds = new(true)
 		for k := range n.votes {
 			n.votes[k] = uint64(10*(i+1) + k)
 		}
@@ -23,20 +23,24 @@ func reportVotes(s *script, witnesses ...int) {
 
 func TestVotesAreThoseThatOtherNodesHaveReceived(t *testing.T) {
 	for name, tt := range map[string]struct {
-		witnesses []int
-		v1Err     error
-		want      map[string]uint64
+		responding []int
+		othersErr  error
+		want       map[string]uint64
 	}{
-		"no release reports votes":           {nil, nil, map[string]uint64{}},
-		"a witness does not describe itself": {[]int{0}, nil, map[string]uint64{"v1": 11, "v2": 12, "v3": 13}},
-		"the greater height counts":          {[]int{0, 1}, nil, map[string]uint64{"v0": 20, "v1": 11, "v2": 22, "v3": 23}},
-		"a node that is down is no witness":  {[]int{1}, io.EOF, map[string]uint64{}},
-		"nor is one that has timed out":      {[]int{1}, context.DeadlineExceeded, map[string]uint64{}},
+		"a witness does not describe itself": {[]int{0}, io.EOF, map[string]uint64{"v1": 11, "v2": 12, "v3": 13}},
+		"the greater height counts":          {[]int{0, 1}, io.EOF, map[string]uint64{"v0": 20, "v1": 11, "v2": 22, "v3": 23}},
+		"omitted heights excuse no node":     {[]int{3}, io.EOF, map[string]uint64{"v0": 0, "v1": 0, "v2": 0}},
+		"a node that is down is no witness":  {nil, io.EOF, map[string]uint64{}},
+		"nor is one that has timed out":      {nil, context.DeadlineExceeded, map[string]uint64{}},
 	} {
 		s := newScript(5)
-		reportVotes(s, tt.witnesses...)
+		reportVotes(s, 0, 1, 2)
 		s.pollAfter(time.Second)
-		s.nodes["v1"].err = tt.v1Err
+		for i := range scriptSize {
+			if !slices.Contains(tt.responding, i) {
+				s.nodes[target(i).Name].err = tt.othersErr
+			}
+		}
 
 		if got := s.ledger(testrun.LedgerOrders{Blocks: noNewBlocks}).Votes; !maps.Equal(got, tt.want) {
 			t.Errorf("%s: got %v, want %v", name, got, tt.want)

@@ -11,7 +11,7 @@ import (
 
 // A manifest in Git and a command both write spec.reset. If the command kept owning that field, the next server-side
 // apply would conflict with it, or could not remove the field. So the operator releases that ownership. It does so
-// for the command, because the nightly Job cannot, and because earlier releases have left such owners behind.
+// for the command, because the nightly Job cannot, and because stored networks can have such owners.
 //
 // Only the owner shows that a request is from a command. The status therefore records the deadline of a request that
 // waits, before the ownership is released.
@@ -96,7 +96,7 @@ func MayRelease(n *v1alpha1.PosNetwork, o Owners) bool {
 // hasStoredDeadline reports whether the status shows that the request is from a command.
 //
 // No command writes afterSnapshot. A client-side apply can add it to a waiting request with the same id, and does not
-// become the owner of that id. So with that field, only an owner counts, as for what the command of 0.6.0 leaves over.
+// become the owner of that id. So with that field, only an owner counts.
 func hasStoredDeadline(n *v1alpha1.PosNetwork) bool {
 	return HasState(n, v1alpha1.ResetWaiting) && n.Status.Reset.Deadline != nil && n.Spec.Reset.AfterSnapshot == ""
 }

@@ -11,7 +11,7 @@
 //  4. Install the prepared keys under their usual names, and delete the prepared Secret. The network then starts as a new one does.
 //
 // Only a status that names the prepared chain permits a deletion. So a prepared Secret is harmless if it returns from a
-// backup, or if an older operator has run the network meanwhile.
+// backup.
 package reset
 
 import (

@@ -50,7 +50,7 @@ type Network struct {
 	Drops func(from, to string) bool
 }
 
-// FromValidators returns the network of a list that a node of any release has reported.
+// FromValidators returns the network of a list that a node has reported.
 func FromValidators(list message.Validators, state func(message.Validator) State) (n Network) {
 	for _, v := range list.Validators {
 		n.Nodes = append(n.Nodes, Node{Name: v.Name, Stake: v.EffectiveStake, IsNewcomer: v.DrawFrom > list.Height, State: state(v)})

@@ -69,8 +69,8 @@ func knownFaults(s message.Status) (file faultfile.File) {
 	return file
 }
 
-// parseNotice is the fallback for a status without rules: that of release 0.3.0, or of a pod whose order has arrived
-// before its fault file. Nodes cannot import testfault.Parse, so a test compares the two.
+// parseNotice is the fallback for a status without rules: that of a pod whose order has arrived before its fault file.
+// Nodes cannot import testfault.Parse, so a test compares the two.
 func parseNotice(notice string) (f faultfile.Fault) {
 	kind, args, _ := strings.Cut(notice, " ")
 

@@ -21,7 +21,7 @@ func TestRulesOrNotices(t *testing.T) {
 		hasRules bool
 	}{
 		"other words":     {stop: `{"notice":{"fault":"a is down"},"stop":["a"]}`, hasRules: true},
-		"release 0.3.0":   {stop: `{"notice":{"fault":"stop a"}}`},
+		"only a notice":   {stop: `{"notice":{"fault":"stop a"}}`},
 		"above the limit": {stop: `{"notice":{"fault":"stop a"},"stop":["a","` + longName + `"]}`},
 	} {
 		file, err := faultfile.Parse([]byte(`{"faults":[` + withhold + "," + tt.stop + "]}"))

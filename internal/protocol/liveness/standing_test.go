@@ -66,13 +66,13 @@ func TestAssess(t *testing.T) {
 		change         func(statuses)
 		counting, halt string
 	}{
-		"earlier releases report nothing": {func(statuses) {}, "abcde", ""},
-		"a third misses its votes":        {func(s statuses) { s.accuse("ab", "d", message.AbsentSilent) }, "abce", ""},
-		"a liar repeats itself":           {func(s statuses) { s.accuse("aaae", "d", message.AbsentSilent) }, "abcde", ""},
-		"a reason of a later release":     {func(s statuses) { s.accuse("abc", "d", "new") }, "abce", ""},
-		"it sends nothing":                {func(s statuses) { s.impair("d", "abce", cut) }, "abce", ""},
-		"it receives nothing":             {func(s statuses) { s.impair("abce", "d", cut) }, "abce", ""},
-		"a newcomer sends nothing":        {func(s statuses) { s.impair("e", "abcd", cut) }, "abcd", ""},
+		"no node reports an absence":  {func(statuses) {}, "abcde", ""},
+		"a third misses its votes":    {func(s statuses) { s.accuse("ab", "d", message.AbsentSilent) }, "abce", ""},
+		"a liar repeats itself":       {func(s statuses) { s.accuse("aaae", "d", message.AbsentSilent) }, "abcde", ""},
+		"a reason of a later release": {func(s statuses) { s.accuse("abc", "d", "new") }, "abce", ""},
+		"it sends nothing":            {func(s statuses) { s.impair("d", "abce", cut) }, "abce", ""},
+		"it receives nothing":         {func(s statuses) { s.impair("abce", "d", cut) }, "abce", ""},
+		"a newcomer sends nothing":    {func(s statuses) { s.impair("e", "abcd", cut) }, "abcd", ""},
 		"a doubt is no halt": {func(s statuses) {
 			s["c"].Ready = false
 			s["d"].Ready = false

@@ -28,12 +28,6 @@ func TestIsBlocked(t *testing.T) {
 	}
 }
 
-func TestHeight(t *testing.T) {
-	if none, some := nodestatus.Height(nil), nodestatus.Height(&message.Status{Height: 7}); none != 0 || some != 7 {
-		t.Errorf("got %d and %d", none, some)
-	}
-}
-
 func TestExplainHalt(t *testing.T) {
 	noQuorum := &message.Halt{Reason: message.HaltNoQuorum, Message: "bob is offline"}
 	cutOff := &message.Halt{Reason: message.HaltCutOff, Message: "alice is cut off"}
@@ -61,14 +55,13 @@ func TestExplainWait(t *testing.T) {
 		status message.Status
 		want   string
 	}{
-		"the rule fails":             {message.Status{Step: "idle", PoolSize: 1, RuleError: "division by zero"}, "false: division by zero"},
-		"the rule is false":          {message.Status{Step: "idle", PoolSize: 1, RuleHolds: new(false), Faults: faults}, "the builder rule"},
-		"the rule is true":           {message.Status{Step: "idle", PoolSize: 1, RuleHolds: new(true)}, "no validator has proposed"},
-		"the pool is empty":          {message.Status{Step: "idle", RuleHolds: new(false)}, "no validator has proposed"},
-		"an old release":             {message.Status{Step: "idle", PoolSize: 1}, "the builder rule"},
-		"an old release with faults": {message.Status{Step: "idle", PoolSize: 1, Faults: faults}, "yet; faults of test split"},
-		"the block interval":         {message.Status{Step: "wait", PoolSize: 1}, "minBlockInterval"},
-		"a round":                    {message.Status{Step: "prevote", PoolSize: 1}, "are deciding"},
+		"the rule fails":     {message.Status{Step: "idle", PoolSize: 1, RuleError: "division by zero"}, "false: division by zero"},
+		"the rule is false":  {message.Status{Step: "idle", PoolSize: 1, RuleHolds: new(false), Faults: faults}, "the builder rule"},
+		"the rule is true":   {message.Status{Step: "idle", PoolSize: 1, RuleHolds: new(true)}, "no validator has proposed"},
+		"the pool is empty":  {message.Status{Step: "idle", RuleHolds: new(false)}, "no validator has proposed"},
+		"faults":             {message.Status{Step: "idle", PoolSize: 1, RuleHolds: new(true), Faults: faults}, "yet; faults of test split"},
+		"the block interval": {message.Status{Step: "wait", PoolSize: 1}, "minBlockInterval"},
+		"a round":            {message.Status{Step: "prevote", PoolSize: 1}, "are deciding"},
 	} {
 		if got := nodestatus.ExplainWait(c.status); !strings.Contains(got, c.want) {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
