@@ -117,6 +117,7 @@ func transfers(perBlock int) hook {
 				totals.Committed++
 				waiting = waiting[1:]
 			}
+			totals.Blocks = append(totals.Blocks, testrun.LoadBlock{Height: height + 1, Committed: totals.Committed})
 		}
 		if !n.orders.StopLoad {
 			waiting = append(waiting, slices.Repeat([]time.Time{n.now}, 5)...)

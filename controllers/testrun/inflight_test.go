@@ -113,7 +113,7 @@ func TestInFlightTransfersAreLimitedByTheRecordsOfBlocks(t *testing.T) {
 
 		p.addBlocks(3)
 		p.Status.Winners = tt.winners
-		totals.Committed = 30
+		totals = testrun.LoadTotals{Committed: 30, Blocks: []testrun.LoadBlock{{Height: 6, Committed: 30}}}
 		p.poll(pollInterval)
 
 		if got := p.values["load.committed"]; got != tt.want || p.step().Load.Committed != 30 {
@@ -130,7 +130,7 @@ func TestInFlightTransfersCountForTheWholeTest(t *testing.T) {
 
 	p.addBlocks(1)
 	p.Status.Winners = []v1alpha1.Winner{{Height: 1}}
-	totals.Committed = 30
+	totals = testrun.LoadTotals{Committed: 30, Blocks: []testrun.LoadBlock{{Height: 1, Committed: 30}}}
 	p.poll(pollInterval)
 	p.want("/always Violated: .*load.committed = 30")
 }

@@ -14,21 +14,17 @@ func TestCommitsCountForTheStepOfTheirBlock(t *testing.T) {
 	for name, tt := range map[string]struct {
 		fields string // of step b
 		known  int    // blocks of the generator when the test has two
-		isOld  bool   // the generator lists no blocks
 		a, b   int64
 	}{
-		"a step without faults takes the backlog": {calm, 2, false, 10, 60},
-		"a step with faults does not":             {fault, 2, false, 10, 40},
-		"the generator is behind":                 {fault, 1, false, 10, 40},
-		"the generator is ahead":                  {fault, 3, false, 10, 40},
-		"no list: the first new block":            {fault, 2, true, 30, 40},
+		"a step without faults takes the backlog": {calm, 2, 10, 60},
+		"a step with faults does not":             {fault, 2, 10, 40},
+		"the generator is behind":                 {fault, 1, 10, 40},
+		"the generator is ahead":                  {fault, 3, 10, 40},
 	} {
 		var totals testrun.LoadTotals
 		know := func(count int) {
 			totals.Committed = blocks[count-1].Committed
-			if !tt.isOld {
-				totals.Blocks = blocks[:count]
-			}
+			totals.Blocks = blocks[:count]
 		}
 
 		p := newPollFixture(t, "load: {rate: 10}\n"+`steps: [{name: a, until: "height == 1"}, {name: b, `+tt.fields+"}]")
@@ -54,19 +50,17 @@ func TestCommitsCountForTheStepOfTheirBlock(t *testing.T) {
 }
 
 func TestCommitsCountForAStepThatHasEnded(t *testing.T) {
-	for name, blocks := range map[string][]testrun.LoadBlock{"listed": {{Height: 1, Committed: 10}}, "not listed": nil} {
-		var totals testrun.LoadTotals
-		p := newPollFixture(t, "load: {rate: 10}\n"+`steps: [{name: a, until: "height == 1"}, {name: b}]`)
-		p.change = loadWithTotals(&totals)
-		p.begin("a")
-		p.addBlocks(1)
-		p.begin("b")
+	var totals testrun.LoadTotals
+	p := newPollFixture(t, "load: {rate: 10}\n"+`steps: [{name: a, until: "height == 1"}, {name: b}]`)
+	p.change = loadWithTotals(&totals)
+	p.begin("a")
+	p.addBlocks(1)
+	p.begin("b")
 
-		totals = testrun.LoadTotals{Committed: 10, Blocks: blocks}
-		p.poll(pollInterval)
-		if a, b := p.result.Steps[0].Load.Committed, p.step().Load.Committed; a != 10 || b != 0 {
-			t.Errorf("%s: the steps have %d and %d transfers, want 10 and 0", name, a, b)
-		}
+	totals = testrun.LoadTotals{Committed: 10, Blocks: []testrun.LoadBlock{{Height: 1, Committed: 10}}}
+	p.poll(pollInterval)
+	if a, b := p.result.Steps[0].Load.Committed, p.step().Load.Committed; a != 10 || b != 0 {
+		t.Errorf("the steps have %d and %d transfers, want 10 and 0", a, b)
 	}
 }
 

@@ -52,6 +52,7 @@ func TestLoadCountsForTheStepAndTheWholeTest(t *testing.T) {
 		p.begin("a")
 
 		totals = testrun.LoadTotals{Due: 25, Sent: 21, Committed: 8, Rejected: 3}
+		totals.Blocks = []testrun.LoadBlock{{Height: 1, Committed: 8}}
 		p.addBlocks(1)
 		p.poll(time.Second)
 
@@ -103,36 +104,6 @@ func TestLoadLatencies(t *testing.T) {
 	p.begin("b")
 	totals.Latency.Add(time.Second, 10)
 	want(percentiles{1, 1}, percentiles{1, 1}, percentiles{2, 4})
-}
-
-func TestLoadOfAGeneratorWithoutTotals(t *testing.T) {
-	load := testrun.Load{Interval: 1}
-	p := newPollFixture(t, "load: {rate: 10}\nsteps: [{name: a, for: 5s}]")
-	p.change = func(_ *network, o *testrun.Observation) { o.Load = &load }
-	p.begin("a")
-
-	load.Status.Committed = 5
-	p.poll(time.Second)
-
-	load.Pending = 3
-	load.Status = v1alpha1.TestLoadStatus{Sent: 18, Committed: 15}
-	load.Status.P50.Duration, load.Status.P99.Duration = time.Second, 2*time.Second
-	p.poll(time.Second)
-
-	want := load.Status
-	want.Due, want.Waiting = 20, 3
-	if s := recorderSample(p); *p.step().Load != want || s.Committed != 10 || s.P50 != want.P50 || s.P99 != want.P99 {
-		t.Errorf("the step has %+v, want %+v; the sample is %+v", p.step().Load, want, s)
-	}
-
-	load = testrun.Load{Status: v1alpha1.TestLoadStatus{Sent: 1000}, Done: true}
-	p.poll(time.Second)
-	if *p.step().Load != want {
-		t.Errorf("another interval counts: %+v", p.step().Load)
-	}
-
-	p.finish()
-	p.want("/transfers Held: the test's own load has 15 transfers in blocks", "/rate Held: .*sent 18 of 20 transfers during the steps")
 }
 
 // The step takes 10 s at a rate of 10, and its longest pause is 2 s. So 40 transfers can be on their way into a block.

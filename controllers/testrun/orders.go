@@ -24,9 +24,6 @@ func (t *Test) Orders(status *v1alpha1.PosTestStatus, network *v1alpha1.PosNetwo
 	o := Orders{Load: t.load != nil, Ledger: t.ledgerOrders(current, status.Network)}
 	o.Ledger.Probe = current.probeOrder(s)
 	o.StopLoad, o.Stop, o.Faults = current.isFinal, t.stopped(status), map[string]message.Faults{}
-	if o.LoadInterval = len(status.Steps); s.StartTime == nil {
-		o.LoadInterval--
-	}
 	if current.isEditDue(s, network) && pendingEdit(status) == nil {
 		o.Edit = current.Apply.Raw
 	}

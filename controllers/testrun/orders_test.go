@@ -10,21 +10,21 @@ import (
 
 func TestOrdersOfTheLoad(t *testing.T) {
 	p := newPollFixture(t, "load: {rate: 1}\nsteps: [{name: a, for: 1s}]")
-	want := func(interval int, stops bool) {
+	want := func(stops bool) {
 		t.Helper()
-		if o := p.orders; !o.Load || o.LoadInterval != interval || o.StopLoad != stops {
-			t.Errorf("in step %q, the orders are %+v, want interval %d and StopLoad %v", p.result.Step, o, interval, stops)
+		if o := p.orders; !o.Load || o.StopLoad != stops {
+			t.Errorf("in step %q, the orders are %+v, want StopLoad %v", p.result.Step, o, stops)
 		}
 	}
 
 	p.request("a")
-	want(0, false)
+	want(false)
 	p.begin("a")
-	want(1, false)
+	want(false)
 	p.request("final check")
-	want(1, true)
+	want(true)
 	p.begin("final check")
-	want(2, true)
+	want(true)
 }
 
 func TestOrdersAreEmptyWithoutANetwork(t *testing.T) {

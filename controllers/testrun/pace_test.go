@@ -66,7 +66,7 @@ func TestProbeLimitCountsFromProgress(t *testing.T) {
 		"silent peer": {lastProgress: 15 * time.Second, isPeerFault: true, want: "Error: " + stalled},
 	} {
 		n := newNetwork(t, "load: {rate: 1}\nsteps: [{name: probe, probe: dave, for: 10s}]")
-		n.load = &testrun.Load{}
+		n.load = &testrun.Load{Totals: &testrun.LoadTotals{}}
 		n.observe = func(n *network, o *testrun.Observation) {
 			elapsed := n.now.Sub(start)
 			o.Ledger.Probe = testrun.ProbeResult{Order: n.orders.Ledger.Probe, ProgressTime: start.Add(min(elapsed, tt.lastProgress))}

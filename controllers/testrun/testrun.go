@@ -91,16 +91,13 @@ type Node struct {
 
 // Load is the state of the load generator.
 type Load struct {
-	Interval int // in which Status was measured; see Orders
-	Status   v1alpha1.TestLoadStatus
-	Pending  int    // transfers that were sent and are not committed
-	Done     bool   // it was stopped, and all transfers are committed
-	Error    string // a transfer was lost, or committed twice
+	Pending int    // transfers that were sent and are not committed
+	Done    bool   // it was stopped, and all transfers are committed
+	Error   string // a transfer was lost, or committed twice
 
 	// Unreachable is the error of the last request, if the generator has tried all nodes in vain; empty: it has one.
 	Unreachable string `json:",omitempty"`
 
-	// Totals replace Interval and Status; nil: the generator does not report them.
 	Totals *LoadTotals
 }
 
@@ -116,7 +113,7 @@ type LoadTotals struct {
 	Latency Histogram // of the committed transfers, from when they were due
 	Waiting Histogram // of all other transfers that are due, sent or not: their age now
 
-	// Blocks are the newest ones with transfers, the oldest first; nil: there is none, or the generator lists none.
+	// Blocks are the newest ones with transfers, the oldest first.
 	Blocks []LoadBlock `json:",omitempty"`
 }
 
@@ -126,10 +123,9 @@ type Orders struct {
 	Faults map[string]message.Faults // by validator; the driver sets the duration, and renews them
 	Stop   []string                  // validators that must not run
 	Edit   []byte                    // of the network's spec, in JSON; nil: none. See RecordEdit.
-	// Load keeps the load running. When LoadInterval changes, a new interval of statistics begins.
+	// Load keeps the load running.
 	// StopLoad waits until all transfers so far are committed. Sending continues.
 	Load, StopLoad bool
-	LoadInterval   int
 
 	// Wipe lists validators whose data must be deleted. They are also in Stop. See RecordWipe.
 	Wipe []string

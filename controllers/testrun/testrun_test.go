@@ -109,6 +109,14 @@ func (n *network) advance(t *testing.T) {
 	n.obey()
 }
 
+// commitTransfers puts all transfers of the load into the newest block. Their latency is one second per step so far.
+func (n *network) commitTransfers() {
+	totals := n.load.Totals
+	totals.Latency.Add(time.Duration(len(n.test.Status.Steps))*time.Second, totals.Sent-totals.Committed)
+	totals.Committed = totals.Sent
+	totals.Blocks = append(totals.Blocks, testrun.LoadBlock{Height: n.Status.Height, Committed: totals.Committed})
+}
+
 // commit commits a block after each interval, if a quorum is connected.
 func (n *network) commit() {
 	var stake int64
@@ -121,7 +129,7 @@ func (n *network) commit() {
 		n.Status.Height++
 		n.Status.ValidatorStatuses[0].Won++
 		if n.load != nil {
-			n.load.Status.Committed = n.load.Status.Sent
+			n.commitTransfers()
 		}
 	}
 	for i := range n.Status.ValidatorStatuses {
@@ -164,11 +172,11 @@ func (n *network) obey() {
 		n.load = nil
 		return
 	}
-	if n.load == nil || n.load.Interval != n.orders.LoadInterval {
-		n.load = &testrun.Load{Interval: n.orders.LoadInterval}
-		n.load.Status.P50.Duration, n.load.Status.P99.Duration = time.Duration(n.orders.LoadInterval)*time.Second, 5*time.Second
+	if n.load == nil {
+		n.load = &testrun.Load{Totals: &testrun.LoadTotals{}}
 	}
-	n.load.Status.Sent += 10
+	n.load.Totals.Due += 10
+	n.load.Totals.Sent += 10
 	n.load.Done = n.orders.StopLoad
 }
 
@@ -201,7 +209,7 @@ func TestVerdicts(t *testing.T) {
 		"all variables": {
 			spec: "load: {rate: 1}\n" + `steps: [{name: one, for: 10s}, {name: two, stop: [dave], for: 10s, ` +
 				`until: "height == 10 && blocks == 4 && lag == 0 && equivocations == 0 && onlineStake == 0.8 && fair && maxBlockTime < duration('3s') && won['alice'] == 4 && ` +
-				`load.sent > 80 && load.committed > 0 && load.rejected == 0 && load.p50 == duration('2s') && load.p99 == duration('5s') && load.slowdown > 1"}]`,
+				`load.sent > 80 && load.committed > 0 && load.rejected == 0 && load.p50 > duration('1.9s') && load.p99 < duration('2.1s') && load.slowdown > 1"}]`,
 			observe: func(_ *network, o *testrun.Observation) {
 				o.Network.Status.Fairness = &v1alpha1.Fairness{Draws: 1, Fair: true}
 			},

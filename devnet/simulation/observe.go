@@ -42,7 +42,7 @@ func (n *network) observe() testrun.Observation {
 
 	if n.load != nil {
 		var err error
-		if out.Load, err = n.load.Observe(n.orders.LoadInterval, n.orders.StopLoad, o.Time); err != nil {
+		if out.Load, err = n.load.Observe(n.orders.StopLoad, o.Time); err != nil {
 			out.LoadError = err.Error()
 		}
 	}

@@ -194,7 +194,7 @@ func observeLoad(l *testload.Load, orders testrun.Orders) (*testrun.Load, string
 		return nil, ""
 	}
 
-	state, err := l.Observe(orders.LoadInterval, orders.StopLoad)
+	state, err := l.Observe(orders.StopLoad)
 	if err != nil {
 		return nil, err.Error()
 	}

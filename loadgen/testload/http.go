@@ -34,25 +34,12 @@ var httpClient = http.Client{
 	},
 }
 
-// ServeHTTP serves observations: GET /?interval=3&stop=true&totals=true&blocks=true. See Observe. The status is 503
-// while the load has not started. Totals and their blocks are optional, because operators that do not use them accept
-// only 4 KiB and 32 KiB.
+// ServeHTTP serves observations: GET /?stop=true. See Observe. The status is 503 while the load has not started.
 func (l *Load) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	interval, err := strconv.Atoi(r.FormValue("interval"))
-	if err != nil {
-		http.Error(w, "interval must be an integer", http.StatusBadRequest)
-		return
-	}
-	load, err := l.Observe(interval, r.FormValue("stop") == "true")
+	load, err := l.Observe(r.FormValue("stop") == "true")
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		return
-	}
-	if r.FormValue("blocks") != "true" {
-		load.Totals.Blocks = nil
-	}
-	if r.FormValue("totals") != "true" {
-		load.Totals = nil
 	}
 
 	w.Header().Set("Content-Type", "application/json")
@@ -60,10 +47,9 @@ func (l *Load) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 // Fetch requests an observation from a load generator at host:port. It follows no redirect.
-func Fetch(ctx context.Context, address string, interval int, stop bool) (*testrun.Load, error) {
-	query := url.Values{
-		"interval": {strconv.Itoa(interval)}, "stop": {strconv.FormatBool(stop)}, "totals": {"true"}, "blocks": {"true"},
-	}
+func Fetch(ctx context.Context, address string, stop bool) (*testrun.Load, error) {
+	// The generator runs the image of the nodes. In the oldest supported image, it requires all four parameters.
+	query := url.Values{"stop": {strconv.FormatBool(stop)}, "interval": {"0"}, "totals": {"true"}, "blocks": {"true"}}
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+"/?"+query.Encode(), nil)
 	if err != nil {
 		return nil, err
@@ -80,6 +66,11 @@ func Fetch(ctx context.Context, address string, interval int, stop bool) (*testr
 	var load testrun.Load
 	if err = cmp.Or(err, json.Unmarshal(body, &load)); err != nil {
 		return nil, fmt.Errorf("response of the load generator: %w", err)
+	}
+
+	// Such a response would count as a load without commits, with which a check such as "load.committed == 0" would hold.
+	if t := load.Totals; t == nil || (t.Committed > 0 && len(t.Blocks) == 0) {
+		return nil, errors.New("the load generator omits its totals or their blocks: remove spec.image of the network, or update it")
 	}
 	return &load, nil
 }

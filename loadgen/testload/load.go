@@ -138,10 +138,8 @@ func (s schedule) Next(_ int, now time.Time) (*transfers.Request, time.Time) {
 	return r, now.Add(min(max(s.NextDue(now).Sub(now), minSendInterval), maxSendInterval))
 }
 
-// Observe returns the state of the load. When interval changes, a new interval of statistics begins.
-// stop requires that all records up to the first such call are committed. Sending continues, because
-// builder rules can wait for further records. The error says why the load has not started.
-func (l *Load) Observe(interval int, stop bool) (*testrun.Load, error) {
+// Observe returns the state of the load. See transfers.Generator.Observe.
+func (l *Load) Observe(stop bool) (*testrun.Load, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
@@ -149,7 +147,7 @@ func (l *Load) Observe(interval int, stop bool) (*testrun.Load, error) {
 		return nil, l.err
 	}
 
-	return l.generator.Observe(interval, stop, time.Now())
+	return l.generator.Observe(stop, time.Now())
 }
 
 // Close ends the load, and does not wait for commits.

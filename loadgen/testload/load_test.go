@@ -2,6 +2,8 @@ package testload_test
 
 import (
 	"fmt"
+	"io"
+	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
@@ -35,27 +37,29 @@ func TestLoad(t *testing.T) {
 
 	for _, stop := range []bool{false, true} {
 		await.NoError(t, "commits", func() error {
-			l, err := testload.Fetch(t.Context(), server.Listener.Addr().String(), 0, stop)
-			if err == nil && len(l.Totals.Blocks) == 0 {
-				return fmt.Errorf("the totals list no block: %+v", l.Totals)
-			}
-			if err == nil && (l.Totals.Committed < 20 || l.Done != stop || l.Error != "" || l.Status.P50.Duration == 0) {
+			l, err := testload.Fetch(t.Context(), server.Listener.Addr().String(), stop)
+			if err == nil && (l.Totals.Committed < 20 || l.Done != stop || l.Error != "" || len(l.Totals.Latency) == 0) {
 				return fmt.Errorf("the load is %+v", l)
 			}
 			return err
 		})
 	}
+}
 
-	response := httptest.NewRecorder()
-	load.ServeHTTP(response, httptest.NewRequest("GET", "/?interval=1&stop=true", nil))
-	if body := response.Body.String(); !strings.Contains(body, `"Interval":1`) || strings.Contains(body, "Latency") {
-		t.Errorf("the response without totals is %s", body)
-	}
+func TestFetchRejectsAnIncompleteResponse(t *testing.T) {
+	for body, isComplete := range map[string]bool{
+		`{"Totals": {}}`: true,
+		`{"Totals": {"Committed": 1, "Blocks": [{"Height": 1, "Committed": 1}]}}`: true,
+		`{"Totals": {"Committed": 1}}`:                                            false,
+		`{"Done": true}`:                                                          false,
+	} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, body) }))
+		_, err := testload.Fetch(t.Context(), server.Listener.Addr().String(), false)
+		server.Close()
 
-	response = httptest.NewRecorder()
-	load.ServeHTTP(response, httptest.NewRequest("GET", "/?interval=1&stop=true&totals=true", nil))
-	if body := response.Body.String(); !strings.Contains(body, "Latency") || strings.Contains(body, "Blocks") {
-		t.Errorf("the response without blocks is %s", body)
+		if (err == nil) != isComplete {
+			t.Errorf("%s: got %v", body, err)
+		}
 	}
 }
 
@@ -73,7 +77,7 @@ func TestAddNodes(t *testing.T) {
 
 	awaitLoad := func(what string, stop bool, isReached func(*testrun.Load) bool) {
 		await.NoError(t, what, func() error {
-			l, err := load.Observe(0, stop)
+			l, err := load.Observe(stop)
 			if err == nil && !isReached(l) {
 				return fmt.Errorf("the load is %+v", l)
 			}
@@ -93,7 +97,7 @@ func TestInvalidRate(t *testing.T) {
 	load := testload.Start(nil, 0)
 	defer load.Close()
 
-	if _, err := load.Observe(0, false); err == nil || !strings.Contains(err.Error(), "at least 1") {
+	if _, err := load.Observe(false); err == nil || !strings.Contains(err.Error(), "at least 1") {
 		t.Errorf("the error is %v", err)
 	}
 }

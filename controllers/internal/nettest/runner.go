@@ -98,10 +98,7 @@ func (r *Runner) Monitor(t *Test, n *nodemonitor.Network) {
 	n.IsTested, n.Faults = true, t.orders.Faults
 	n.Ledger = t.orders.Ledger
 	if t.loadPod != nil {
-		n.Load = nodemonitor.LoadTarget{
-			Address: r.PodAddress(t.loadPod), Pod: string(t.loadPod.UID),
-			Interval: t.orders.LoadInterval, Stop: t.orders.StopLoad,
-		}
+		n.Load = nodemonitor.LoadTarget{Address: r.PodAddress(t.loadPod), Pod: string(t.loadPod.UID), Stop: t.orders.StopLoad}
 	}
 }
 

@@ -78,13 +78,13 @@ func TestObserveReportsWhyTheLoadHasNotStarted(t *testing.T) {
 
 	r, _ := c.await(t)
 	c.Finish(r, Invalid, disabled, c.now)
-	if _, err := c.Observe(0, false, c.now); !errors.Is(err, disabled) {
+	if _, err := c.Observe(false, c.now); !errors.Is(err, disabled) {
 		t.Errorf("after a rejection, the error is %v", err)
 	}
 
 	r, _ = c.await(t)
 	c.respond(r, Accepted)
-	if _, err := c.Observe(0, false, c.now); err == nil || !strings.Contains(err.Error(), "are not committed") {
+	if _, err := c.Observe(false, c.now); err == nil || !strings.Contains(err.Error(), "are not committed") {
 		t.Errorf("before the block, the error is %v", err)
 	}
 

@@ -115,7 +115,7 @@ func (c *chain) block() (records []*types.Record) {
 func (c *chain) observe(t *testing.T, stop bool) *testrun.Load {
 	t.Helper()
 
-	load, err := c.Observe(0, stop, c.now)
+	load, err := c.Observe(stop, c.now)
 	if err != nil {
 		t.Fatal(err)
 	}

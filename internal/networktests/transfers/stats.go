@@ -7,15 +7,9 @@ import (
 	"sort"
 	"time"
 
-	"github.com/HdrHistogram/hdrhistogram-go"
-
-	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/internal/basics/printable"
 )
-
-// maxLatency is the longest latency that the statistics of an interval distinguish.
-const maxLatency = 10 * time.Minute
 
 // maxBlocks limits the blocks in the totals. The fastest network commits about so many between two observations.
 // The transfers of older ones count for the oldest block that is listed.
@@ -30,18 +24,10 @@ type stats struct {
 
 	isStopped bool
 	required  int64 // number of transfers that must be committed: those that were sent before the stop
-
-	// The statistics of the current interval are for operators that do not read the totals.
-	interval  int
-	status    v1alpha1.TestLoadStatus
-	latencies *hdrhistogram.Histogram // in milliseconds
 }
 
 func newStats(instance string, rate int, start time.Time) *stats {
-	return &stats{
-		start: start, rate: int64(rate), totals: testrun.LoadTotals{Instance: instance},
-		latencies: hdrhistogram.New(1, maxLatency.Milliseconds(), 2),
-	}
+	return &stats{start: start, rate: int64(rate), totals: testrun.LoadTotals{Instance: instance}}
 }
 
 func dueTime(start time.Time, number, rate int64) time.Time {
@@ -55,17 +41,13 @@ func (s *stats) dueCount(now time.Time) int64 {
 }
 
 func (s *stats) addSent() {
-	s.status.Sent++
 	s.totals.Sent++
 	if !s.isStopped {
 		s.required++
 	}
 }
 
-func (s *stats) addRejected(count int) {
-	s.status.Rejected += int64(count)
-	s.totals.Rejected += int64(count)
-}
+func (s *stats) addRejected(count int) { s.totals.Rejected += int64(count) }
 
 func (s *stats) addCommitted(height int64, latency time.Duration) {
 	s.totals.Committed++
@@ -77,15 +59,12 @@ func (s *stats) addCommitted(height int64, latency time.Duration) {
 	}
 	blocks[len(blocks)-1].Committed = s.totals.Committed
 	s.totals.Blocks = blocks[max(0, len(blocks)-maxBlocks):]
-
-	s.status.Committed++
-	_ = s.latencies.RecordValue(max(1, min(latency, maxLatency).Milliseconds())) // within its range
 }
 
-// Observe returns the state of the load. When interval changes, a new interval of statistics begins. stop
-// requires that the transfers that were sent before the first such call are committed. Sending continues,
-// because builder rules can wait for further records. The error says why the load has not started.
-func (g *Generator) Observe(interval int, stop bool, now time.Time) (*testrun.Load, error) {
+// Observe returns the state of the load. stop requires that the transfers that were sent before the first such
+// call are committed. Sending continues, because builder rules can wait for further records.
+// The error says why the load has not started.
+func (g *Generator) Observe(stop bool, now time.Time) (*testrun.Load, error) {
 	s := g.stats
 	switch {
 	case s == nil && g.lastFailure != nil:
@@ -95,7 +74,7 @@ func (g *Generator) Observe(interval int, stop bool, now time.Time) (*testrun.Lo
 	}
 	s.isStopped = s.isStopped || stop
 
-	load := &testrun.Load{Interval: interval, Status: s.intervalStatus(interval), Totals: s.totalsWithUnsent(now)}
+	load := &testrun.Load{Totals: s.totalsWithUnsent(now)}
 	for _, sender := range g.senders {
 		load.Pending += countBelow(sender.pending, s.required)
 
@@ -140,18 +119,4 @@ func (s *stats) totalsWithUnsent(now time.Time) *testrun.LoadTotals {
 	}
 
 	return &totals
-}
-
-func (s *stats) intervalStatus(interval int) v1alpha1.TestLoadStatus {
-	if interval != s.interval {
-		s.interval = interval
-		s.status = v1alpha1.TestLoadStatus{}
-		s.latencies.Reset()
-	}
-
-	status := s.status
-	status.P50.Duration = time.Duration(s.latencies.ValueAtQuantile(50)) * time.Millisecond
-	status.P99.Duration = time.Duration(s.latencies.ValueAtQuantile(99)) * time.Millisecond
-
-	return status
 }

@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/testrun"
 )
 
@@ -19,34 +18,6 @@ func TestTotalsCountEachTransferOnce(t *testing.T) {
 	load := c.observe(t, false)
 	if s := load.Totals; s.Due != 4 || s.Sent != 3 || s.Rejected != 3 || s.Committed != 2 {
 		t.Errorf("got %+v, want 4 due, 3 sent, 3 rejected for overload, and 2 committed", s)
-	}
-	if s := load.Status; s.Sent != 3 || s.Rejected != 3 || s.Committed != 2 {
-		t.Errorf("the interval has %+v, want the same numbers as the totals", s)
-	}
-}
-
-func TestNewIntervalResetsTheStatusButNotTheTotals(t *testing.T) {
-	c := newChain(10, tokens)
-	c.run(time.Second, always(Accepted))
-	c.block()
-
-	// The eleven transfers have waited from 0 to 1 s. The histogram has two significant digits.
-	s := c.observe(t, false).Status
-	if s.P50.Round(10*time.Millisecond) != 500*time.Millisecond || s.P99.Round(10*time.Millisecond) != time.Second {
-		t.Errorf("the percentiles are %v and %v, want 500ms and 1s", s.P50, s.P99)
-	}
-
-	load, err := c.Observe(1, false, c.now)
-	if err != nil || load.Interval != 1 || load.Status != (v1alpha1.TestLoadStatus{}) || load.Totals.Committed != 11 {
-		t.Fatalf("the new interval begins with %+v, %v", load, err)
-	}
-
-	c.run(tick, always(Accepted))
-	c.now = c.now.Add(time.Hour)
-	c.block()
-	load, err = c.Observe(1, false, c.now)
-	if err != nil || load.Status.Committed != 1 || load.Status.P50.Round(time.Minute) != 10*time.Minute {
-		t.Errorf("got %+v, %v, want one commit with the longest latency of 10 minutes", load, err)
 	}
 }
 
