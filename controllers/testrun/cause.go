@@ -123,7 +123,7 @@ func (e explainer) idleValidators(pause time.Duration) string {
 		default:
 			cause = fmt.Sprintf(
 				"no validator has proposed a block for %s: the builder rule of %s is %q, with %s in its pool",
-				formatValue(pause), row.Name, status.BuilderRule, count(status.PoolSize, "record"))
+				formatValue(pause), row.Name, status.BuilderRule, printable.Count(status.PoolSize, "record"))
 		}
 	}
 	return cause
@@ -139,7 +139,7 @@ func (e explainer) slowestNode() string {
 		return n.Name + " does not respond"
 	}
 
-	return fmt.Sprintf("%s is %s behind, with %s", n.Name, count(e.lag, "block"), count(n.Peers, "peer"))
+	return fmt.Sprintf("%s is %s behind, with %s", n.Name, printable.Count(e.lag, "block"), printable.Count(n.Peers, "peer"))
 }
 
 // backlog explains a latency that the previous step has caused.
@@ -154,7 +154,7 @@ func (e explainer) backlog() string {
 		return ""
 	}
 	return fmt.Sprintf("step %q left %s of %s waiting, and had no block for %s",
-		previous.Name, count(previous.Load.Waiting, "transfer"), ownLoad, formatValue(previous.MaxBlockTime.Duration))
+		previous.Name, printable.Count(previous.Load.Waiting, "transfer"), ownLoad, formatValue(previous.MaxBlockTime.Duration))
 }
 
 // describeOrders returns the faults and the edit of the step at a time, such as " (stop: dave)".
@@ -184,12 +184,4 @@ func (e explainer) describeOrders(at time.Time) string {
 		return ""
 	}
 	return " (" + strings.Join(parts, ", ") + ")"
-}
-
-// count returns a number with its noun, such as "1 block" or "2 blocks".
-func count[T int | int64 | uint64](n T, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
 }

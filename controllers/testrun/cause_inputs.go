@@ -94,7 +94,7 @@ func (e explainer) describeInput(h inputHistory) string {
 		age, height = e.at.Sub(s.StartTime.Time), s.FromHeight
 	}
 
-	unchanged := fmt.Sprintf("for %s and %s", formatValue(age), count(e.status.Network.Height-height, "block"))
+	unchanged := fmt.Sprintf("for %s and %s", formatValue(age), printable.Count(e.status.Network.Height-height, "block"))
 	if height == e.status.Network.Height {
 		unchanged = "for " + formatValue(age)
 	}
@@ -182,7 +182,7 @@ func (e explainer) lastTransfer(h inputHistory) string {
 	}
 
 	return fmt.Sprintf("the last record of %s is %s in block %d, a transfer of %s from %s to %s",
-		h.subject, last.ID.Short(), last.Height, count(last.Record.Amount, "token"),
+		h.subject, last.ID.Short(), last.Height, printable.Count(last.Record.Amount, "token"),
 		nameAccount(last.Record.Sender), nameAccount(last.Record.Receiver))
 }
 

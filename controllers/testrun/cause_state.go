@@ -48,14 +48,14 @@ func (e explainer) subjectFacts(name string) (facts []string) {
 		}
 		if len(d.Unbonding) > 0 {
 			first := d.Unbonding[0]
-			facts = append(facts, fmt.Sprintf("%s gets %s back at height %d", name, count(first.Amount, "token"), first.Due))
+			facts = append(facts, fmt.Sprintf("%s gets %s back at height %d", name, printable.Count(first.Amount, "token"), first.Due))
 		}
 	}
 
 	switch pool := delegator(e).findPool(name); {
 	case pool == nil:
 	case pool.OwnStake+pool.DelegatedStake == 0 && pool.Slashed > 0:
-		facts = append(facts, fmt.Sprintf("the pool of %s is empty after slashes of %s", name, count(pool.Slashed, "token")))
+		facts = append(facts, fmt.Sprintf("the pool of %s is empty after slashes of %s", name, printable.Count(pool.Slashed, "token")))
 	case e.chain().Penalties[name] == v1alpha1.ValidatorJailed:
 		facts = append(facts, fmt.Sprintf("%s is jailed until height %d", name, pool.JailedUntil))
 	case e.chain().Penalties[name] == v1alpha1.ValidatorBanned:
@@ -94,7 +94,7 @@ func (e explainer) describePending(owner string, tokens uint64) string {
 		return ""
 	}
 	return fmt.Sprintf("a change of %s for %s waits for the end of the epoch, with %s",
-		count(tokens, "token"), owner, nodestatus.FormatEpochEnd(e.Staking.EpochEnd, e.Staking.EpochDelay))
+		printable.Count(tokens, "token"), owner, nodestatus.FormatEpochEnd(e.Staking.EpochEnd, e.Staking.EpochDelay))
 }
 
 func (e explainer) describeUptime(n *v1alpha1.TestedNode) string {
@@ -150,7 +150,7 @@ func (e explainer) fullBlock() string {
 		s := e.Nodes[v.Name].Status
 		if v.Name == w.Validator && w.Records == int64(v.Builder.MaxRecords) && s != nil && s.PoolSize > 0 {
 			return fmt.Sprintf("block %d has reached the builder.maxRecords of %d, and %s has %s in its pool",
-				w.Height, w.Records, v.Name, count(s.PoolSize, "record"))
+				w.Height, w.Records, v.Name, printable.Count(s.PoolSize, "record"))
 		}
 	}
 	return ""

@@ -90,7 +90,7 @@ func describeEvent(e v1alpha1.TestEvent) string {
 	if e.Reason == string(message.ReasonDoubleSign) {
 		offense = "double signing"
 	}
-	tokens := count(e.Amount, "token")
+	tokens := printable.Count(e.Amount, "token")
 	account := printable.Truncate(e.Account, 12)
 
 	switch message.EventKind(e.Kind) {

@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/networktests/testfault"
 )
 
@@ -43,7 +44,7 @@ func (v invariants) hold(prefix string) {
 	seen := v.status.Network
 	hold := func(name, evidence string) { v.record(v.check("", name), v1alpha1.CheckHeld, prefix+evidence) }
 
-	agreement := fmt.Sprintf("the chains of %s match up to height %d", count(len(v.Nodes), "node"), seen.Height)
+	agreement := fmt.Sprintf("the chains of %s match up to height %d", printable.Count(len(v.Nodes), "node"), seen.Height)
 	if seen.Matches > 0 {
 		agreement += fmt.Sprintf(", and so do %d responses to clients", seen.Matches)
 	}
@@ -59,7 +60,7 @@ func (v invariants) hold(prefix string) {
 	for _, n := range v.status.Nodes {
 		restarts += n.Restarts
 	}
-	hold(checkExits, "no node crashed, and the test caused "+count(restarts, "restart"))
+	hold(checkExits, "no node crashed, and the test caused "+printable.Count(restarts, "restart"))
 }
 
 // observeEvidence counts new evidence, and describes that which the test did not order. Nodes store a

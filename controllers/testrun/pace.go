@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/basics/printable"
 )
 
 // maxSlowStep is how long a step may take on a slow host, although its nodes keep making progress.
@@ -65,7 +66,7 @@ func (w paceWatch) excuse(o outcome) outcome {
 
 	reason := w.Host.Overload
 	if _, s := w.step(); reason == "" && s.Extension.Duration >= maxSlowStep {
-		reason = fmt.Sprintf("the step has made only %s in %v", count(countBlocks(s), "block"), maxSlowStep)
+		reason = fmt.Sprintf("the step has made only %s in %v", printable.Count(countBlocks(s), "block"), maxSlowStep)
 	}
 	if reason == "" {
 		return o

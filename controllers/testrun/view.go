@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/basics/printable"
 )
 
 // view is what all parts of one Test.Update share: the observation, and the status that they change.
@@ -107,7 +108,7 @@ func (v *view) findNodeIssue(name string) string {
 	case !n.Online:
 		return name + " does not vote, or lacks blocks"
 	case name == v.slowest:
-		return fmt.Sprintf("%s is %s behind", name, count(v.lag, "block"))
+		return fmt.Sprintf("%s is %s behind", name, printable.Count(v.lag, "block"))
 	}
 	return voteWatch{v}.findIssue(name)
 }
