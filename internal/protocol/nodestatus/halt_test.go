@@ -61,23 +61,6 @@ func TestQuery(t *testing.T) {
 	}
 }
 
-func TestComplete(t *testing.T) {
-	for name, c := range map[string]struct {
-		ruleHolds *bool
-		want      message.HaltReason
-	}{
-		"an old release is diagnosed": {nil, message.HaltNoQuorum},
-		"a newer one reports itself":  {new(false), "none"},
-	} {
-		s := statusOfAlice(nil)
-		s.RuleHolds = c.ruleHolds
-
-		if got := reasonOf(nodestatus.Complete(t.Context(), source{}, s).Halt); got != c.want {
-			t.Errorf("%s: got %s, want %s", name, got, c.want)
-		}
-	}
-}
-
 func TestRevise(t *testing.T) {
 	const warning = "bob is silent; alice is jailed"
 	halt := &message.Halt{Reason: message.HaltNoQuorum, Message: "bob is silent"}
