@@ -8,6 +8,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/protocol/nodestatus"
 )
 
@@ -166,13 +167,10 @@ const maxListedIssues = 5
 
 func joinMessages(issues []Issue) string {
 	var messages []string
-	for _, i := range issues[:min(len(issues), maxListedIssues)] {
+	for _, i := range issues {
 		messages = append(messages, i.Message)
 	}
-	if more := len(issues) - maxListedIssues; more > 0 {
-		messages = append(messages, fmt.Sprintf("and %d more", more))
-	}
-	return strings.Join(messages, "; ")
+	return printable.List(messages, "; ", maxListedIssues)
 }
 
 func degraded(e *evaluation) metav1.Condition {

@@ -7,6 +7,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/protocol/archive"
 )
 
@@ -44,13 +45,11 @@ func storageLow(e *evaluation) metav1.Condition {
 // describeVolumes names the nodes that are low on space, and the remedy for all of them.
 func describeVolumes(low, all []archive.Node) string {
 	var volumes []string
-	for _, n := range low[:min(len(low), maxStorageEntries)] {
+	for _, n := range low {
 		volumes = append(volumes, fmt.Sprintf("%s (%d of %d MiB free)", n.Name, n.Status.Disk.Free>>20, n.Status.Disk.Size>>20))
 	}
-	if more := len(low) - len(volumes); more > 0 {
-		volumes = append(volumes, fmt.Sprintf("and %d more", more))
-	}
-	text := "volumes run short of space: " + strings.Join(volumes, ", ") + ". A node stops on a full volume, so raise its storage.size"
+	text := "volumes run short of space: " + printable.List(volumes, ", ", maxStorageEntries) +
+		". A node stops on a full volume, so raise its storage.size"
 
 	// If only other nodes prune, these have storage.archive, which keepBlocks does not affect.
 	prunes := func(n archive.Node) bool { return !n.KeepsAllBlocks() }

@@ -1,10 +1,9 @@
 package testfault
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
+	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -90,9 +89,4 @@ func (m *Misbehavior) Effect(s *message.FaultStatus) *message.FaultEffect {
 const maxListedNames = 5
 
 // ListNames joins the first few names with commas.
-func ListNames(names []string) string {
-	if more := len(names) - maxListedNames; more > 0 {
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:maxListedNames], ", "), more)
-	}
-	return strings.Join(names, ", ")
-}
+func ListNames(names []string) string { return printable.List(names, ", ", maxListedNames) }

@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/node/rpc/message"
 )
@@ -139,11 +140,8 @@ func describeAbsent(nodes []Node) string {
 		}
 
 		slices.Sort(names)
-		if len(names) > maxListedNames {
-			names = append(names[:maxListedNames], fmt.Sprintf("and %d more", len(names)-maxListedNames))
-		}
 		if len(names) > 0 {
-			parts = append(parts, fmt.Sprintf("%s: %s", state, strings.Join(names, ", ")))
+			parts = append(parts, fmt.Sprintf("%s: %s", state, printable.List(names, ", ", maxListedNames)))
 		}
 	}
 	return strings.Join(parts, "; ")

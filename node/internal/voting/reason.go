@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
+	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/internal/pacing"
 	"github.com/posnet/posnet/node/p2p"
@@ -135,13 +135,9 @@ func (g *Guard) listPeers(keys []types.PublicKey) string {
 	}
 
 	var names []string
-	for _, key := range keys[:min(len(keys), maxNamedPeers)] {
+	for _, key := range keys {
 		names = append(names, cmp.Or(g.Chain.Name(key), configured[key], key.Short()))
 	}
 
-	list := strings.Join(names, ", ")
-	if more := len(keys) - len(names); more > 0 {
-		list += fmt.Sprintf(" and %d more", more)
-	}
-	return list
+	return printable.List(names, ", ", maxNamedPeers)
 }
