@@ -55,10 +55,10 @@ func ready(e *evaluation) metav1.Condition {
 		return conditionFalse(e.Blockers[0].Reason, "%s", joinMessages(e.Blockers))
 	case e.isQuorumUnknown():
 		return conditionFalse(ReasonUnreachable, "%s", e.unknownQuorumMessage())
-	case e.Progress != "" && e.Paused:
+	case e.progress != "" && e.Paused:
 		return conditionFalse("Paused", "%s", e.pausedMessage())
-	case e.Progress != "":
-		return conditionFalse(e.progressReason(), "%s", e.Progress)
+	case e.progress != "":
+		return conditionFalse(e.progressReason(), "%s", e.progress)
 	case !e.Hibernated && !e.isQuorum(e.onlineStake):
 		return conditionFalse("QuorumLost", "%s", e.onlineStakeMessage())
 	case unhealthy.Status == metav1.ConditionTrue:
@@ -98,7 +98,7 @@ func (e *evaluation) progressReason() string {
 	return "Reconciling"
 }
 
-func (e *evaluation) pausedMessage() string { return "spec.paused is true. Pending: " + e.Progress }
+func (e *evaluation) pausedMessage() string { return "spec.paused is true. Pending: " + e.progress }
 
 func (e *evaluation) onlineStakeMessage() string {
 	return fmt.Sprintf("validators with %d of a total stake of %d are online", e.onlineStake, e.stakes.total)
@@ -108,20 +108,20 @@ func progressing(e *evaluation) metav1.Condition {
 	switch {
 	case e.InvalidSpec != nil:
 		return conditionFalse(e.InvalidSpec.Reason, "%s. Nothing changes until the spec is corrected", strings.TrimRight(e.InvalidSpec.Message, "."))
-	case e.continuesAfterRetry() && e.Progress == "":
+	case e.continuesAfterRetry() && e.progress == "":
 		return conditionTrue(ReasonAPIServerError, "%s", joinMessages(e.Blockers))
 	case e.continuesAfterRetry():
-		return conditionTrue(ReasonAPIServerError, "%s. In progress: %s", joinMessages(e.Blockers), e.Progress)
-	case len(e.Blockers) > 0 && e.Progress != "":
-		return conditionFalse(e.Blockers[0].Reason, "%s. In progress: %s", joinMessages(e.Blockers), e.Progress)
+		return conditionTrue(ReasonAPIServerError, "%s. In progress: %s", joinMessages(e.Blockers), e.progress)
+	case len(e.Blockers) > 0 && e.progress != "":
+		return conditionFalse(e.Blockers[0].Reason, "%s. In progress: %s", joinMessages(e.Blockers), e.progress)
 	case len(e.Blockers) > 0:
 		return conditionFalse(e.Blockers[0].Reason, "%s", joinMessages(e.Blockers))
-	case e.Paused && e.Progress != "":
+	case e.Paused && e.progress != "":
 		return conditionFalse("Paused", "%s", e.pausedMessage())
 	case e.Paused:
 		return conditionFalse("Paused", "spec.paused is true: the operator changes nothing")
-	case e.Progress != "":
-		return conditionTrue(e.progressReason(), "%s", e.Progress)
+	case e.progress != "":
+		return conditionTrue(e.progressReason(), "%s", e.progress)
 	}
 	return conditionFalse("Reconciled", "the network matches its spec")
 }
@@ -131,7 +131,7 @@ func progressing(e *evaluation) metav1.Condition {
 func (e *evaluation) continuesAfterRetry() bool {
 	needsMoreThanRetry := func(i Issue) bool { return i.Reason != ReasonAPIServerError }
 	mayAwaitNode := e.wasChanging && len(e.offline) > 0 // a reconcile can fail before it knows what is left to do
-	isChanging := (e.Progress != "" || mayAwaitNode) && !e.Paused && !e.isStarting
+	isChanging := (e.progress != "" || mayAwaitNode) && !e.Paused && !e.isStarting
 
 	return isChanging && len(e.Blockers) > 0 && !slices.ContainsFunc(e.Blockers, needsMoreThanRetry)
 }
@@ -140,7 +140,7 @@ func (e *evaluation) continuesAfterRetry() bool {
 // counts once none is in progress, because that change may be the repair.
 func stalled(e *evaluation) metav1.Condition {
 	causes := lasting(e.Blockers, true)
-	if len(causes) == 0 && e.Progress == "" {
+	if len(causes) == 0 && e.progress == "" {
 		causes = e.lastingDamage()
 	}
 

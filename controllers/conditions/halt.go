@@ -8,23 +8,23 @@ import (
 )
 
 // assess applies the rule for who can vote.
-func (e *evaluation) assess() {
-	reports := make([]liveness.Report, len(e.Nodes))
-	for i, n := range e.Nodes {
+func assess(o Observation) ([]liveness.Standing, liveness.Network) {
+	reports := make([]liveness.Report, len(o.Nodes))
+	for i, n := range o.Nodes {
 		reports[i] = liveness.Report{Name: n.Name, Status: n.Status, IsLate: n.IsAbsent || n.IsIsolated}
 	}
 
-	e.standings, e.network = liveness.Assess(e.Validators, reports)
+	return liveness.Assess(o.Validators, reports)
 }
 
 // findHalt returns why the chain cannot make a block although a quorum is online. Unlike a stall, that also shows on
 // an idle chain.
-func (e *evaluation) findHalt() string {
-	if e.Validators == nil || e.Hibernated || !e.isQuorum(e.onlineStake) {
+func (f *facts) findHalt() string {
+	if f.Validators == nil || f.Hibernated || !f.isQuorum(f.onlineStake) {
 		return ""
 	}
 
-	if halt := e.network.Halt(); halt != nil {
+	if halt := f.network.Halt(); halt != nil {
 		return halt.Message
 	}
 	return ""

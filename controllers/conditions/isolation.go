@@ -10,10 +10,10 @@ import (
 const maxPeerErrorBytes = 300
 
 // isolationMessage names the validators that respond without a connection to a quorum, and the cause that one reports.
-func (e *evaluation) isolationMessage() string {
+func (f *facts) isolationMessage() string {
 	var names []string
 	var cause string
-	for _, n := range e.isolated {
+	for _, n := range f.isolated {
 		names = append(names, n.Name)
 		if cause == "" && n.Status.PeerError != "" {
 			cause = " (" + n.Name + " " + printable.Line(n.Status.PeerError, maxPeerErrorBytes) + ")"
@@ -24,18 +24,18 @@ func (e *evaluation) isolationMessage() string {
 }
 
 // findIsolation returns why a chain that has had a quorum can make no block, if its validators lack connections.
-func (e *evaluation) findIsolation() string {
-	if len(e.isolated) == 0 || e.isStarting || e.Hibernated || e.isQuorum(e.connectedStake()) {
+func (f *facts) findIsolation() string {
+	if len(f.isolated) == 0 || f.isStarting || f.Hibernated || f.isQuorum(f.connectedStake()) {
 		return ""
 	}
 
-	return e.isolationMessage()
+	return f.isolationMessage()
 }
 
-func (e *evaluation) connectedStake() uint64 {
-	stake := e.onlineStake
-	for _, n := range e.isolated {
-		stake -= e.stakes.stakeOf(n)
+func (f *facts) connectedStake() uint64 {
+	stake := f.onlineStake
+	for _, n := range f.isolated {
+		stake -= f.stakes.stakeOf(n)
 	}
 
 	return stake

@@ -98,7 +98,7 @@ func lastingAwaited(s *message.Staking) []string {
 	return s.Awaited
 }
 
-func (e *evaluation) awaited() []string { return lastingAwaited(e.Staking) }
+func (f *facts) awaited() []string { return lastingAwaited(f.Staking) }
 
 // validatorsIn returns the validators of the spec that have a state.
 func (e *evaluation) validatorsIn(state v1alpha1.ValidatorState) (names []string) {
@@ -110,21 +110,19 @@ func (e *evaluation) validatorsIn(state v1alpha1.ValidatorState) (names []string
 	return names
 }
 
-func (e *evaluation) isPenalized(n *Node) bool {
-	state := e.pools[n.Name].State
-
-	return state == v1alpha1.ValidatorJailed || state == v1alpha1.ValidatorBanned
+func isPenalized(pool v1alpha1.ValidatorStaking) bool {
+	return pool.State == v1alpha1.ValidatorJailed || pool.State == v1alpha1.ValidatorBanned
 }
 
 // inMaintenance returns the validators whose absences do not count: those that vote again, and the others.
-func (e *evaluation) inMaintenance() (back, away []string) {
-	for i, n := range e.Nodes {
-		pool := e.pools[n.Name]
+func (f *facts) inMaintenance() (back, away []string) {
+	for i, n := range f.Nodes {
+		pool := f.pools[n.Name]
 		if !pool.Maintenance || pool.ConfiguredStake == 0 || pool.State == v1alpha1.ValidatorBanned {
 			continue
 		}
 
-		if s := n.Status; e.standings[i].Counts && topology.IsQuorum(s.OnlineStake, s.TotalStake) {
+		if s := n.Status; f.standings[i].Counts && topology.IsQuorum(s.OnlineStake, s.TotalStake) {
 			back = append(back, n.Name)
 		} else {
 			away = append(away, n.Name)
@@ -133,29 +131,32 @@ func (e *evaluation) inMaintenance() (back, away []string) {
 	return back, away
 }
 
-// addStakingProgress keeps a change in progress until its stakes are confirmed, and its maintenance has ended.
-func (e *evaluation) addStakingProgress() {
-	isLoopBusy := e.Progress != "" // the control loop names its own remedies
+// progressWithStaking returns the progress of the control loop, and what staking adds: a change stays in progress until its
+// stakes are confirmed, and its maintenance has ended.
+func (f *facts) progressWithStaking() string {
+	progress := f.Progress
+	isLoopBusy := progress != "" // the control loop names its own remedies
 
-	if unconfirmed := nodestatus.ExplainUnconfirmed(e.Staking); unconfirmed != "" && !e.Hibernated {
-		e.Progress = strings.TrimPrefix(e.Progress+"; "+unconfirmed, "; ")
+	if unconfirmed := nodestatus.ExplainUnconfirmed(f.Staking); unconfirmed != "" && !f.Hibernated {
+		progress = strings.TrimPrefix(progress+"; "+unconfirmed, "; ")
 	}
-	e.Progress = cmp.Or(e.Progress, e.maintenanceProgress())
+	progress = cmp.Or(progress, f.maintenanceProgress())
 
 	// The rule manual and a long interval hold back the blocks for both.
-	awaitsOfflineNode := slices.ContainsFunc(e.awaited(), func(name string) bool { return slices.Contains(e.offline, name) })
-	needsOnlyBlocks := e.isQuorum(e.onlineStake) && !awaitsOfflineNode && !e.Paused
-	if e.Progress != "" && !isLoopBusy && needsOnlyBlocks {
-		e.Progress += fmt.Sprintf(`; if no block comes, run "%s mine %d%s"`, cmp.Or(e.Command, "posnet"), quorum.WeightDelay, e.Flags)
+	awaitsOfflineNode := slices.ContainsFunc(f.awaited(), func(name string) bool { return slices.Contains(f.offline, name) })
+	needsOnlyBlocks := f.isQuorum(f.onlineStake) && !awaitsOfflineNode && !f.Paused
+	if progress != "" && !isLoopBusy && needsOnlyBlocks {
+		progress += fmt.Sprintf(`; if no block comes, run "%s mine %d%s"`, cmp.Or(f.Command, "posnet"), quorum.WeightDelay, f.Flags)
 	}
+	return progress
 }
 
 // maintenanceProgress names the validators that are back, but still excused; empty: there are none. A change is
 // not complete before their absences count again.
-func (e *evaluation) maintenanceProgress() string {
-	back, _ := e.inMaintenance()
-	lacksAuthority := slices.ContainsFunc(e.Issues, func(i Issue) bool { return i.Reason == ReasonAuthorityLost })
-	if len(back) == 0 || e.Hibernated || lacksAuthority {
+func (f *facts) maintenanceProgress() string {
+	back, _ := f.inMaintenance()
+	lacksAuthority := slices.ContainsFunc(f.Issues, func(i Issue) bool { return i.Reason == ReasonAuthorityLost })
+	if len(back) == 0 || f.Hibernated || lacksAuthority {
 		return ""
 	}
 	return "ending the maintenance of " + strings.Join(back, ", ")

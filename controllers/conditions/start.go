@@ -1,7 +1,6 @@
 package conditions
 
 import (
-	"cmp"
 	"strings"
 	"time"
 
@@ -24,31 +23,36 @@ type Start struct {
 	Duration time.Duration
 }
 
-// addStartProgress keeps a change in progress until the nodes that it has started are up. Otherwise the time between the
-// last old pod and the first vote of the new one would look like an outage, and deployment tools would give up.
-func (e *evaluation) addStartProgress(previous []v1alpha1.ValidatorStatus) {
+// findStartingNodes returns the nodes that a change has started, and that are not up yet. They keep that change in progress.
+// Otherwise the time between the last old pod and the first vote of the new one would look like an outage, and deployment
+// tools would give up.
+func (f *facts) findStartingNodes(previous []v1alpha1.ValidatorStatus) (names []string) {
 	wasStarting := map[string]bool{}
 	for _, v := range previous {
 		wasStarting[v.Name] = v.Starting
 	}
 
-	for i := range e.Nodes {
-		n := &e.Nodes[i]
+	for i := range f.Nodes {
+		n := &f.Nodes[i]
 		isCaused := n.Start.IsOrdered || wasStarting[n.Name]
-		if isCaused && !e.hasStarted(n, e.standings[i]) && e.mayStart(n, e.standings[i]) {
-			e.startingNodes = append(e.startingNodes, n.Name)
+		if isCaused && !f.hasStarted(n, f.standings[i]) && f.mayStart(n, f.standings[i]) {
+			names = append(names, n.Name)
 		}
 	}
+	return names
+}
 
-	if len(e.startingNodes) > 0 { // the control loop has the more specific message
-		e.Progress = cmp.Or(e.Progress, "starting: "+strings.Join(e.startingNodes, ", "))
+func describeStarts(names []string) string {
+	if len(names) == 0 {
+		return ""
 	}
+	return "starting: " + strings.Join(names, ", ")
 }
 
 // hasStarted reports whether a node votes, and whether Services forward clients to it. A fault can prevent both on
 // purpose, so a response suffices then.
-func (e *evaluation) hasStarted(n *Node, standing liveness.Standing) bool {
-	if e.MayHaveFaults {
+func (f *facts) hasStarted(n *Node, standing liveness.Standing) bool {
+	if f.MayHaveFaults {
 		return n.Status != nil
 	}
 
@@ -56,9 +60,9 @@ func (e *evaluation) hasStarted(n *Node, standing liveness.Standing) bool {
 }
 
 // mayStart reports whether waiting can be expected to bring a node up.
-func (e *evaluation) mayStart(n *Node, standing liveness.Standing) bool {
-	isStopped := e.Hibernated || n.Start.IsStopped
-	isOverdue := n.Start.Duration >= StartTimeout && e.Time.Sub(n.AdvancedAt) >= StartTimeout
+func (f *facts) mayStart(n *Node, standing liveness.Standing) bool {
+	isStopped := f.Hibernated || n.Start.IsStopped
+	isOverdue := n.Start.Duration >= StartTimeout && f.Time.Sub(n.AdvancedAt) >= StartTimeout
 	hasPodError := n.Start.HasFailed || n.isUnreachable()
 
 	// While a node catches up, its peers see it as behind, and it may suspend its votes. Neither is an error.

@@ -66,22 +66,22 @@ func Status(o Observation, previous v1alpha1.PosNetworkStatus) v1alpha1.PosNetwo
 
 // replacesHead reports whether the head is known. A lower one counts only if a quorum or all nodes vote, because those
 // that respond may be behind.
-func (e *evaluation) replacesHead(previous int64) bool {
-	if e.head == nil || toInt64(e.head.Status.Height) >= previous {
-		return e.head != nil
+func (f *facts) replacesHead(previous int64) bool {
+	if f.head == nil || toInt64(f.head.Status.Height) >= previous {
+		return f.head != nil
 	}
 
 	var stake uint64
 	areAllVoting := true
-	for i := range e.Nodes {
-		if s := e.Nodes[i].Status; s != nil && s.Ready && s.Voting {
-			stake += e.stakes.stakeOf(&e.Nodes[i])
+	for i := range f.Nodes {
+		if s := f.Nodes[i].Status; s != nil && s.Ready && s.Voting {
+			stake += f.stakes.stakeOf(&f.Nodes[i])
 		} else {
 			areAllVoting = false
 		}
 	}
 
-	return areAllVoting || e.isQuorum(stake)
+	return areAllVoting || f.isQuorum(stake)
 }
 
 func (e *evaluation) protocolVersion(previous int32) int32 {
