@@ -56,14 +56,14 @@ func (w processWatch) observe() ([]change, outcome) {
 	return changes, outcome{}
 }
 
-// transitions returns those of a node since the previous observation. isNew says that it has another process.
+// transitions returns the exits and starts of a node since the previous observation. isNew says that the node has restarted.
 func (w processWatch) transitions(n *v1alpha1.TestedNode, isNew bool) (list []Transition) {
 	previous := w.status.Network.Time.Time
 	if len(w.Transitions[n.Name]) == 0 {
 		return w.deriveTransitions(n, isNew)
 	}
 
-	// A driver acts right after an observation, so a transition at its time belongs to the next one.
+	// A driver acts right after an observation, so a transition at the time of an observation belongs to the next observation.
 	for _, t := range w.Transitions[n.Name] {
 		if t.Time = t.Time.Truncate(time.Microsecond); !t.Time.Before(previous) && t.Time.Before(w.Time) {
 			list = append(list, t)
@@ -72,7 +72,8 @@ func (w processWatch) transitions(n *v1alpha1.TestedNode, isNew bool) (list []Tr
 	return list
 }
 
-// deriveTransitions compares two observations of a node. A restart between them takes a moment before its start.
+// deriveTransitions infers exits and starts from two observations of a node, if the driver reports none. The time of an exit
+// is unknown. So after a restart, both the exit and the start get the start time that the new process reports.
 func (w processWatch) deriveTransitions(n *v1alpha1.TestedNode, isNew bool) (list []Transition) {
 	node, responds := w.Nodes[n.Name]
 	at := w.Time
@@ -81,7 +82,7 @@ func (w processWatch) deriveTransitions(n *v1alpha1.TestedNode, isNew bool) (lis
 	}
 
 	isEnded := nodeTable(w).isKilled(n.Name) || pendingEdit(w.status) != nil
-	hasExited := n.Responds && (isNew || !responds && isEnded)
+	hasExited := n.Responds && (isNew || (!responds && isEnded))
 	if hasExited {
 		list = append(list, Transition{Time: at})
 	}
@@ -138,7 +139,7 @@ func (w processWatch) compareProcess(n *v1alpha1.TestedNode) (isReplaced bool, c
 
 	p := w.Processes[n.Name]
 	switch _, responds := w.Nodes[n.Name]; {
-	case w.Processes == nil: // a gap in the responses is the only sign
+	case w.Processes == nil: // the driver reports no processes, so only a gap in the responses shows a restart
 		isReplaced = responds && !n.Responds && n.Step != ""
 	case p.Instance != "" && p.Instance != c.Instance:
 		isReplaced = c.Instance != ""
@@ -159,6 +160,8 @@ func (w processWatch) mayRestart(n *v1alpha1.TestedNode) bool {
 	}
 
 	current, s := w.step()
-	return current.stops(n.Name) || current.Apply != nil && (s.StartTime == nil || s.Generation == 0) ||
-		s.StartTime == nil && slices.Contains(current.Wipe, n.Name)
+	isBeingEdited := current.Apply != nil && (s.StartTime == nil || s.Generation == 0)
+	isBeingWiped := s.StartTime == nil && slices.Contains(current.Wipe, n.Name)
+
+	return current.stops(n.Name) || isBeingEdited || isBeingWiped
 }

@@ -18,18 +18,21 @@ type Report struct {
 
 // Standing is whether a node takes part in the next block.
 type Standing struct {
-	// State has only the causes that last, so that a halt which follows from it is real.
+	// State differs from Voting only for a lasting cause, such as a fault or a node that is down. A late poll does not
+	// change it, so it does not lead to the report of a halt.
 	State State
-	// Counts says that a quorum can rely on the node. A moment of doubt suffices to make it false.
+	// Counts says that a quorum can rely on the node. It is stricter than State: one late poll makes it false.
 	Counts bool
-	// IsUnheard says that the first vote of its process is due, and has not arrived.
+	// IsUnheard says that the peers still await the first vote of the node since its start.
 	IsUnheard bool
 	// AwaitsInterval says that the node waits for the end of its minimum block interval.
 	AwaitsInterval bool
 }
 
-// Assess is the rule for who can vote. A node's own report can only speak against it; its peers decide the rest. It
-// returns the standings in the order of the reports, and the network of the next height. list is nil until it is known.
+// Assess determines which validators can vote. A node's own status can show that it does not vote, but not that it does.
+// That also takes the statuses of its peers, which list the validators that they find behind or silent.
+//
+// Assess returns the standings in the order of the reports, and the network of the next height. list is nil until it is known.
 func Assess(list *message.Validators, reports []Report) ([]Standing, Network) {
 	n, indexes := networkOf(list, reports)
 	votes := collectTestimony(n, reports, indexes)
@@ -113,7 +116,7 @@ func ownState(s *message.Status) State {
 		return Offline
 	case s.Faults != nil && s.Faults.Withhold != nil:
 		return Withholding
-	case StaysBehind(s): // its peers may be in the same state, and then are no witnesses
+	case StaysBehind(s): // its peers may be behind as well, and then cannot report it
 		return Behind
 	case !s.Voting && s.Warning != "": // a node explains each suspension that lasts
 		return Suspended
@@ -152,12 +155,13 @@ func Absences(s message.Status) map[string]State {
 	return states
 }
 
-// testimony sums up the stake of the validators that have seen something, by the name of the one that it concerns.
+// testimony is what the witnesses, which are the ready nodes, report about their peers. For example, silent["bob"] is the
+// stake of all witnesses that report bob as silent.
 type testimony struct {
 	total, witnessing       uint64
-	witnesses               map[string]uint64 // their own stakes
+	witnesses               map[string]uint64 // the stake of each witness
 	behind, silent, unheard map[string]uint64
-	isBehindSome            map[string]bool // seen by any node, also one without stake
+	isBehindSome            map[string]bool // reported as behind by any node, also one without stake
 }
 
 func collectTestimony(n Network, reports []Report, indexes []int) testimony {
@@ -192,10 +196,14 @@ func collectTestimony(n Network, reports []Report, indexes []int) testimony {
 	return t
 }
 
-// convinces reports whether witnesses with a stake are believed: each quorum needs one of them, or there are no others.
-// Nodes of earlier releases report nothing, and so they speak for every validator.
+// convinces reports whether a report about the validator name is accepted, given the stake of the witnesses that make it.
+//
+// For example, with four equal validators, one peer cannot mark dave as silent while the others respond. Two peers can.
 func (t testimony) convinces(stake uint64, name string) bool {
-	return stake > 0 && (quorum.IsBlockedBy(stake, t.total) || stake == t.witnessing-t.witnesses[name])
+	blocksQuorum := quorum.IsBlockedBy(stake, t.total)     // no quorum exists without these witnesses
+	isUnanimous := stake == t.witnessing-t.witnesses[name] // no other witness with stake could disagree
+
+	return stake > 0 && (blocksQuorum || isUnanimous)
 }
 
 func (t testimony) state(name string) State {
