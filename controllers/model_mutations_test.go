@@ -17,6 +17,7 @@ import (
 	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/internal/control/hosts"
 	"github.com/posnet/posnet/internal/testkits/convergetest"
@@ -30,12 +31,24 @@ func budgetOfRanges(s converge.State, a *converge.Actions) {
 	}
 
 	var set []converge.StakeRange
+	var lowest uint64
 	for _, v := range s.Validators {
 		pool := s.Chain.Find(v.Key)
-		set = append(set, converge.NewStakeRange(v.Name,
-			pool.EffectiveStake, pool.NextStake, pool.OwnStake+pool.DelegatedStake, s.Chain.Weight(v.Key, v.Stake)))
+		r := converge.NewStakeRange(v.Name,
+			pool.EffectiveStake, pool.NextStake, pool.OwnStake+pool.DelegatedStake, s.Chain.Weight(v.Key, v.Stake))
+		set = append(set, r)
+		lowest += r.Low
 	}
-	if b := converge.NewForecast(set).Budget(); len(b.Critical) > len(a.Budget.Critical) {
+
+	b := converge.Budget{FullNodes: a.Budget.FullNodes}
+	for _, r := range set {
+		if others := lowest - r.Low; r.High > 0 && !quorum.IsReached(others, others+r.High) {
+			b.Critical = append(b.Critical, r.Name)
+		} else if !slices.Contains(b.FullNodes, r.Name) {
+			b.NonCritical++
+		}
+	}
+	if len(b.Critical) > len(a.Budget.Critical) {
 		a.Budget = &b
 	}
 }

@@ -58,14 +58,14 @@ func inputWithOverrides(
 	if err != nil {
 		t.Fatal(err)
 	}
-	var stakes []converge.StakeRange
+	state := converge.State{Spec: &v1alpha1.PosNetworkSpec{}, IsStarting: true}
 	for _, node := range topo.Nodes {
-		stakes = append(stakes, converge.NewStakeRange(node.Name, node.Stake))
+		state.Validators = append(state.Validators, converge.Validator{Name: node.Name, Stake: node.Stake, IsNew: true, PodReady: true})
 	}
 	return resources.Input{
 		Network: n, Topology: topo, Genesis: topo.Genesis, Keys: private, Authority: key("authority"),
 		Image:  "posnet.example/node:v1",
-		Budget: converge.NewForecast(stakes).Budget(),
+		Budget: *converge.Step(state, new(converge.Memory), converge.Cluster).Budget,
 	}
 }
 

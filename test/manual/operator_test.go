@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/devnet/manifest"
@@ -49,12 +50,12 @@ func objects(t *testing.T) []string {
 	authority := types.GenerateKey()
 	in := topology.Input{Name: n.Name, Spec: &n.Spec, Keys: map[string]topology.Keys{}, Authority: authority.Public()}
 	keys := map[string]config.Keys{}
-	var shares []converge.StakeRange
+	state := converge.State{Spec: &v1alpha1.PosNetworkSpec{}, IsStarting: true}
 	for _, v := range topology.Validators(&n.Spec) {
 		k := config.Keys{Sign: types.GenerateKey(), VRF: types.GenerateKey()}
 		keys[v.Name] = k
 		in.Keys[v.Name] = topology.Keys{Sign: k.Sign.Public(), VRF: k.VRF.Public()}
-		shares = append(shares, converge.NewStakeRange(v.Name, v.Stake))
+		state.Validators = append(state.Validators, converge.Validator{Name: v.Name, Stake: v.Stake, IsNew: true, PodReady: true})
 	}
 	in.HostConfigs = resources.HostConfigs(n, in.Keys)
 	topo, err := topology.New(in)
@@ -63,7 +64,7 @@ func objects(t *testing.T) []string {
 	}
 	made, err := resources.New(resources.Input{
 		Network: n, Topology: topo, Genesis: topo.Genesis, Keys: keys, Authority: authority, Image: "node",
-		Budget: converge.NewForecast(shares).Budget(),
+		Budget: *converge.Step(state, new(converge.Memory), converge.Cluster).Budget,
 	})
 	if err != nil {
 		t.Fatal(err)
