@@ -16,7 +16,8 @@ func (s *observedState) loopState(d *desiredState) converge.State {
 	state := converge.State{
 		Time: s.now, Spec: &s.network.Spec, IsFrozen: d.objects == nil && !d.isSettled, IsStarting: s.isStarting(),
 		HasAuthority: !s.keys.Authority.Public().IsZero(), PollTime: s.nodes.Time, Chain: s.chain(),
-		Submissions: s.nodes.StakeSync, SubmitError: s.nodes.StakeSyncError, HasFaults: slices.ContainsFunc(s.faults.Status(), isActiveFault),
+		Submissions: s.nodes.StakeSync, SubmitError: s.nodes.StakeSyncError,
+		HasFaults:       slices.ContainsFunc(s.faults.Status(), isActiveFault),
 		ReplacesOnDrain: s.replacesOnDrain, Stored: s.network, HasTest: s.test.IsUnderWay(), LacksBudgets: !s.hasBudgets,
 	}
 	if s.faults.AreApplied() {

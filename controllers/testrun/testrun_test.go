@@ -209,7 +209,8 @@ func TestVerdicts(t *testing.T) {
 		"all variables": {
 			spec: "load: {rate: 1}\n" + `steps: [{name: one, for: 10s}, {name: two, stop: [dave], for: 10s, ` +
 				`until: "height == 10 && blocks == 4 && lag == 0 && equivocations == 0 && onlineStake == 0.8 && fair && maxBlockTime < duration('3s') && won['alice'] == 4 && ` +
-				`load.sent > 80 && load.committed > 0 && load.rejected == 0 && load.p50 > duration('1.9s') && load.p99 < duration('2.1s') && load.slowdown > 1"}]`,
+				`load.sent > 80 && load.committed > 0 && load.rejected == 0 && ` +
+				`load.p50 > duration('1.9s') && load.p99 < duration('2.1s') && load.slowdown > 1"}]`,
 			observe: func(_ *network, o *testrun.Observation) {
 				o.Network.Status.Fairness = &v1alpha1.Fairness{Draws: 1, Fair: true}
 			},

@@ -49,7 +49,8 @@ func TestCommandsKeepTheLastCopy(t *testing.T) {
 		"wipe stops":    {args: wipe, prepare: stalled, code: usage.ExitFailed, seconds: 60, text: "--yes", writes: patch},
 		"full volumes":  {args: replace, prepare: backfilling("NoSpace"), code: usage.ExitFailed, seconds: 1, text: blocks},
 		"the user accepts that": {
-			args: replace + " --accept-risk", prepare: backfilling("NoSpace"), seconds: 2, text: "loses " + blocks, writes: deletions("1s", "dave"),
+			args: replace + " --accept-risk", prepare: backfilling("NoSpace"), seconds: 2,
+			text: "loses " + blocks, writes: deletions("1s", "dave"),
 		},
 	})
 }
