@@ -156,7 +156,7 @@ func (q query) send(ctx context.Context, c Client) (r response, ok bool) {
 	return r, ok
 }
 
-// readHead returns the height that a response describes; false: it is overloaded.
+// readHead returns the height that a response describes; false: its index is incomplete.
 func readHead(raw json.RawMessage) (uint64, bool) {
 	var r struct {
 		Head  uint64
