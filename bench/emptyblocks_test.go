@@ -12,7 +12,7 @@ import (
 	"github.com/prometheus/procfs"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/devnet/state"
+	"github.com/posnet/posnet/internal/localnet/state"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"

@@ -13,7 +13,7 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/posnet/posnet/test/processes"
+	"github.com/posnet/posnet/internal/testkits/processes"
 )
 
 // samples has the value of each series, such as `posnet_p2p_bytes_total{direction="sent",link="vote"}`.

@@ -8,12 +8,12 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/devnet/manifest"
-	"github.com/posnet/posnet/loadgen"
+	"github.com/posnet/posnet/internal/manifest"
+	"github.com/posnet/posnet/internal/nettest/loadgen"
+	"github.com/posnet/posnet/internal/testkits/processes"
+	"github.com/posnet/posnet/internal/testkits/topologytest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/processes"
-	"github.com/posnet/posnet/test/topologytest"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/loadgen"
+	"github.com/posnet/posnet/internal/nettest/loadgen"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )

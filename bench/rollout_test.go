@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/loadgen"
-	"github.com/posnet/posnet/test/processes"
+	"github.com/posnet/posnet/internal/nettest/loadgen"
+	"github.com/posnet/posnet/internal/testkits/processes"
 )
 
 var oldNodeProgram = flag.String("old-node", "", "the node program from which BenchmarkRollout upgrades to -node")

@@ -11,9 +11,9 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/loadgen"
+	"github.com/posnet/posnet/internal/nettest/loadgen"
+	"github.com/posnet/posnet/internal/testkits/processes"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/processes"
 )
 
 // BenchmarkAccounts measures a node of a network in which every record created an account.

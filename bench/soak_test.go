@@ -14,9 +14,9 @@ import (
 	"github.com/prometheus/procfs"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/loadgen"
+	"github.com/posnet/posnet/internal/nettest/loadgen"
+	"github.com/posnet/posnet/internal/testkits/processes"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/processes"
 )
 
 var soakDuration = flag.Duration("soak", 0, "how long BenchmarkSoak runs; 0 skips it")

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/internal/manifest"
 	"github.com/posnet/posnet/node/genesis"
 )
 

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/loadgen"
+	"github.com/posnet/posnet/internal/nettest/loadgen"
 )
 
 // BenchmarkValidators measures what agreement costs with the number of validators, at 200

@@ -6,8 +6,8 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/posnet/posnet/internal/basics/jsonscan"
 	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/node/types/jsonscan"
 )
 
 const (

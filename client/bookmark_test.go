@@ -11,9 +11,9 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/await"
 )
 
 // withEvents lets a delegation cause an event. No epoch ends during a test, so nothing else does.

@@ -9,10 +9,10 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/node/rpc"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/await"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }

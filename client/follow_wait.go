@@ -11,7 +11,7 @@ import (
 
 	"github.com/posnet/posnet/internal/nodeaccess/failover"
 	"github.com/posnet/posnet/internal/nodeaccess/transport"
-	"github.com/posnet/posnet/internal/protocol/nodestatus"
+	"github.com/posnet/posnet/node/health/nodestatus"
 )
 
 // ErrBeyondHead means that no responding node has the blocks before the position of a follower.

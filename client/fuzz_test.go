@@ -13,8 +13,8 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/testkits/fuzzcheck"
 	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/test/fuzzcheck"
 )
 
 // FuzzAnswer responds to a request with arbitrary frames. The call returns the response or a

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/manifest/topology"
 )
 
 func TestDevKeysAreThoseOfGenesis(t *testing.T) {

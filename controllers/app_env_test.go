@@ -14,7 +14,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	nodeclient "github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/controllers/nodemonitor"
+	"github.com/posnet/posnet/internal/control/nodemonitor"
 	"github.com/posnet/posnet/internal/testkits/memcluster"
 )
 

@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/posnet/posnet/controllers/internal/lifecycle"
-	"github.com/posnet/posnet/controllers/internal/nettest"
+	"github.com/posnet/posnet/controllers/internal/testdriver"
 )
 
 // bootstrap makes the writes that a plan depends on: it protects retained data, selects the test that runs, and
@@ -25,7 +25,7 @@ func (r *Reconciler) bootstrap(ctx context.Context, observed *observedState, h *
 	test, err := r.tests.Select(ctx, s.openTests, s.network)
 	out.retry(err)
 	s.test = test
-	s.faults = nettest.ReadFaults(s.network, test, s.nodes, s.now)
+	s.faults = testdriver.ReadFaults(s.network, test, s.nodes, s.now)
 
 	switch {
 	case s.reset.IsCommitted(): // the old keys are being deleted, and the reset installs the next ones

@@ -20,8 +20,8 @@ import (
 	"github.com/posnet/posnet/controllers"
 	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/test/await"
-	testkube "github.com/posnet/posnet/test/kubetest"
+	"github.com/posnet/posnet/internal/testkits/await"
+	testkube "github.com/posnet/posnet/internal/testkits/kubetest"
 )
 
 var carelessWait = flag.Duration("wait", await.Timeout, "time that TestCarelessUser waits for what must happen")

@@ -4,7 +4,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/internal/protocol/faultfile"
+	"github.com/posnet/posnet/node/config/faultfile"
 	"github.com/posnet/posnet/node/types"
 )
 

@@ -14,10 +14,10 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/control/livefault"
-	"github.com/posnet/posnet/internal/protocol/faultfile"
+	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/node/config/faultfile"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/await"
 )
 
 // setFaults writes the annotation without the checks of the command.

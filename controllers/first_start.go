@@ -9,14 +9,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/internal/statustext"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/internal/protocol/faultfile"
+	"github.com/posnet/posnet/internal/basics/jsonfile"
+	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/node/config"
+	"github.com/posnet/posnet/node/config/faultfile"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/node/types/jsonfile"
 )
 
 // unusedKeys are the signing keys, by validator, for which this process has generated the key or the genesis, and has not

@@ -14,10 +14,10 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/protocol/faultfile"
+	"github.com/posnet/posnet/internal/manifest/topology"
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/node/config"
-	"github.com/posnet/posnet/test/await"
+	"github.com/posnet/posnet/node/config/faultfile"
 )
 
 // awaitFirstStart waits until exactly these validators are listed as never having signed.

@@ -11,7 +11,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/test/await"
+	"github.com/posnet/posnet/internal/testkits/await"
 )
 
 // Clients reach full nodes while one of them is ready. Changes of stake do not restart pods, and full

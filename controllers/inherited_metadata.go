@@ -11,7 +11,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/internal/manifests/inherit"
+	"github.com/posnet/posnet/internal/manifest/inherit"
 )
 
 // inheritMetadata updates spec.inheritedMetadata on the objects that the applier does not write: pods, and those that

@@ -9,8 +9,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/controllers"
+	testkube "github.com/posnet/posnet/internal/testkits/kubetest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
-	testkube "github.com/posnet/posnet/test/kubetest"
 )
 
 func TestLeaderOutlastsOutage(t *testing.T) {

@@ -28,8 +28,8 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/freeport"
+	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/freeport"
 )
 
 func manifest(t *testing.T, namespace, name, spec string) *unstructured.Unstructured {

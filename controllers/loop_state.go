@@ -7,8 +7,8 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/lifecycle"
-	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/internal/manifest/topology"
 )
 
 // loopState returns the input of the control loop.

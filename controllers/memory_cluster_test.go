@@ -27,11 +27,11 @@ import (
 	"github.com/posnet/posnet/controllers/internal/cacheindex"
 	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/internal/stored"
-	"github.com/posnet/posnet/controllers/nodemonitor"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/devnet/manifest"
-	"github.com/posnet/posnet/internal/protocol/liveness"
+	"github.com/posnet/posnet/internal/control/nodemonitor"
+	"github.com/posnet/posnet/internal/manifest"
 	"github.com/posnet/posnet/internal/testkits/memcluster"
+	"github.com/posnet/posnet/node/health/liveness"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 

@@ -14,9 +14,9 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	plugin "github.com/posnet/posnet/internal/cli/cluster"
 	"github.com/posnet/posnet/internal/control/mining"
+	testkube "github.com/posnet/posnet/internal/testkits/kubetest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/rpc/message"
-	testkube "github.com/posnet/posnet/test/kubetest"
 )
 
 // requestMining writes the annotation without the checks of the command.

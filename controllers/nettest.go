@@ -4,13 +4,13 @@ import (
 	"slices"
 	"time"
 
-	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/internal/health"
-	"github.com/posnet/posnet/controllers/internal/nettest"
+	"github.com/posnet/posnet/controllers/internal/testdriver"
+	"github.com/posnet/posnet/internal/control/conditions"
 )
 
-func newTestRunner(r *Reconciler) *nettest.Runner {
-	return &nettest.Runner{
+func newTestRunner(r *Reconciler) *testdriver.Runner {
+	return &testdriver.Runner{
 		Clock: r.clock, Client: r.client, APIReader: r.apiReader, Applier: r.applier,
 		Events: r.events.recorder, Verdicts: testVerdicts, ForbiddenLabels: r.forbiddenLabels,
 		LoadObjects: r.builder.loadObjects, PodAddress: r.podAddress, PodIssue: health.StatusIssue, JobFailure: r.eventLookup.jobFailure,
@@ -18,8 +18,8 @@ func newTestRunner(r *Reconciler) *nettest.Runner {
 }
 
 // testedNetwork returns what a test may know of its network.
-func (s *observedState) testedNetwork(d *desiredState, out *outcome) *nettest.Network {
-	return &nettest.Network{
+func (s *observedState) testedNetwork(d *desiredState, out *outcome) *testdriver.Network {
+	return &testdriver.Network{
 		PosNetwork: s.network, Test: d.test.Clone(), Now: s.now, Polled: s.nodes,
 		StatefulSets: s.cluster.StatefulSets, Pods: s.cluster.Pods, Claims: s.cluster.Claims,
 		FaultStops: slices.DeleteFunc(slices.Clone(d.actions.Stop), func(name string) bool { return !s.faults.Stops(name) }),

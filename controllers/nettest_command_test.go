@@ -9,7 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/testrun"
+	"github.com/posnet/posnet/internal/nettest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
@@ -18,7 +18,7 @@ func (r *testEnv) reportCommand(name, value string) {
 	r.t.Helper()
 
 	test := &v1alpha1.PosTest{ObjectMeta: metav1.ObjectMeta{Namespace: r.namespace, Name: name}}
-	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q}}}`, testrun.CommandAnnotation, value)
+	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q}}}`, nettest.CommandAnnotation, value)
 	if err := r.client.Patch(r.t.Context(), test, client.RawPatch(apitypes.MergePatchType, patch)); err != nil {
 		r.t.Fatal(err)
 	}
@@ -28,7 +28,7 @@ func (r *testEnv) reportCommand(name, value string) {
 func TestNetworkTestAwaitsCommand(t *testing.T) {
 	suitetest.FullOnly(t, "it runs two tests with real nodes")
 	t.Parallel()
-	const interval = testrun.CommandTTL / 4
+	const interval = nettest.CommandTTL / 4
 
 	r := newTestEnv(t)
 	for _, name := range []string{"exits", "killed"} {
@@ -40,7 +40,7 @@ func TestNetworkTestAwaitsCommand(t *testing.T) {
 	r.awaitReady("alpha")
 	r.reportCommand("exits", "running still")
 
-	r.awaitTest("exits", "the network has recovered", testrun.HasRecovered)
+	r.awaitTest("exits", "the network has recovered", nettest.HasRecovered)
 	r.stop()
 	r.startOperator()
 	for i := range 6 {
@@ -51,15 +51,15 @@ func TestNetworkTestAwaitsCommand(t *testing.T) {
 	}
 
 	r.reportCommand("exits", "exited")
-	if s := r.awaitVerdict("exits", v1alpha1.VerdictPassed, ""); !testrun.HasAwaitedCommand(s) {
+	if s := r.awaitVerdict("exits", v1alpha1.VerdictPassed, ""); !nettest.HasAwaitedCommand(s) {
 		t.Errorf("the test has not seen the exit: %v", unexpectedStatus{s})
 	}
 
-	r.awaitTest("killed", "the network has recovered", testrun.HasRecovered)
+	r.awaitTest("killed", "the network has recovered", nettest.HasRecovered)
 	for range 4 {
 		r.passTestTime("killed", interval)
 	}
-	if s := r.awaitVerdict("killed", v1alpha1.VerdictPassed, ""); testrun.HasAwaitedCommand(s) {
+	if s := r.awaitVerdict("killed", v1alpha1.VerdictPassed, ""); nettest.HasAwaitedCommand(s) {
 		t.Errorf("the test claims to have seen an exit: %v", unexpectedStatus{s})
 	}
 }

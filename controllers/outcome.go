@@ -8,10 +8,10 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/apply"
-	"github.com/posnet/posnet/controllers/conditions"
-	"github.com/posnet/posnet/controllers/internal/nettest"
+	"github.com/posnet/posnet/controllers/internal/apply"
 	"github.com/posnet/posnet/controllers/internal/statustext"
+	"github.com/posnet/posnet/controllers/internal/testdriver"
+	"github.com/posnet/posnet/internal/control/conditions"
 )
 
 // outcome collects the results of the steps of one reconcile, which the status then reports.
@@ -30,7 +30,7 @@ type outcome struct {
 	apiService *corev1.Service // if this reconcile has applied it; the cache can still have the earlier one
 	appEnv     appEnvOutcome
 
-	tested *nettest.Network // what the running test knows of the network
+	tested *testdriver.Network // what the running test knows of the network
 	mining *v1alpha1.MiningStatus
 }
 

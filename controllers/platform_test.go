@@ -9,7 +9,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers"
-	testkube "github.com/posnet/posnet/test/kubetest"
+	testkube "github.com/posnet/posnet/internal/testkits/kubetest"
 )
 
 // The pods of validators and of the load suit OpenShift and a service mesh.

@@ -15,12 +15,12 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers"
-	"github.com/posnet/posnet/controllers/nodemonitor"
 	plugin "github.com/posnet/posnet/internal/cli/cluster"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/control/nodemonitor"
+	"github.com/posnet/posnet/internal/testkits/await"
+	testkube "github.com/posnet/posnet/internal/testkits/kubetest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
-	"github.com/posnet/posnet/test/await"
-	testkube "github.com/posnet/posnet/test/kubetest"
 )
 
 // pluginEnv is the ready network alpha, whose operator runs in real time, as the plugin does.

@@ -6,7 +6,7 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
-	testkube "github.com/posnet/posnet/test/kubetest"
+	testkube "github.com/posnet/posnet/internal/testkits/kubetest"
 )
 
 // A manifest can spell its resources as a pod does.

@@ -13,11 +13,11 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/internal/protocol/liveness"
+	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/node/config"
+	"github.com/posnet/posnet/node/health/liveness"
 )
 
 // runEmptyNodes lets the nodes with a pod respond as they do while they wait for a peer that may have the chain.

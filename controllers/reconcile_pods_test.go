@@ -12,9 +12,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/internal/control/livefault"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/types"

@@ -8,7 +8,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/internal/manifest"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 

@@ -15,9 +15,9 @@ import (
 	apitypes "k8s.io/apimachinery/pkg/types"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	testkube "github.com/posnet/posnet/internal/testkits/kubetest"
 	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/internal/testkits/releasetest"
-	testkube "github.com/posnet/posnet/test/kubetest"
 )
 
 // buildReleasedOperator returns the path of the program.

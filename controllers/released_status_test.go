@@ -11,9 +11,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	testkube "github.com/posnet/posnet/internal/testkits/kubetest"
 	"github.com/posnet/posnet/internal/testkits/releasetest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
-	testkube "github.com/posnet/posnet/test/kubetest"
 )
 
 // Without pods, only the status knows where the volumes are. "kubectl posnet replace --host" selects validators by it.

@@ -19,10 +19,10 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	nodeclient "github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/control/mining"
 	"github.com/posnet/posnet/internal/control/reset"
-	"github.com/posnet/posnet/test/await"
+	"github.com/posnet/posnet/internal/manifest/topology"
+	"github.com/posnet/posnet/internal/testkits/await"
 )
 
 // savedChain is what a test remembers of a network before a reset.

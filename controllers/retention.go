@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/apply"
+	"github.com/posnet/posnet/controllers/internal/apply"
 )
 
 // retainData removes a network with the policy Retain, and its StatefulSets, from the owners of its data. It changes

@@ -13,7 +13,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
-	testkube "github.com/posnet/posnet/test/kubetest"
+	testkube "github.com/posnet/posnet/internal/testkits/kubetest"
 )
 
 func (r *testEnv) awaitCondition(network, condition, like string) {

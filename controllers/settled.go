@@ -9,7 +9,7 @@ import (
 
 	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/manifest/topology"
 )
 
 // settledTime is how long a settledNetwork is used. It limits the harm of an input that objectInputs lacks.

@@ -17,7 +17,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/cachetrim"
 	"github.com/posnet/posnet/controllers/internal/speclimits"
 	"github.com/posnet/posnet/controllers/internal/stored"
-	"github.com/posnet/posnet/controllers/validation"
+	"github.com/posnet/posnet/internal/manifest/speccheck"
 )
 
 // excesses are the limits of package speclimits. Each function exceeds one, and a higher level exceeds it further.
@@ -244,7 +244,7 @@ func TestNoUnlimitedFieldIsCopiedForEachNode(t *testing.T) {
 		n.Spec.Builder.When = "true"
 
 		hasOneCopy := strings.HasPrefix(path, "spec.api.") && speclimits.Measure(&n.Spec).MemoryBytes > 100<<10
-		if !hasOneCopy && len(speclimits.Check(&n.Spec, v1alpha1.AcceptedSpec{})) == 0 && len(validation.Spec(&n.Spec, nil)) == 0 {
+		if !hasOneCopy && len(speclimits.Check(&n.Spec, v1alpha1.AcceptedSpec{})) == 0 && len(speccheck.Spec(&n.Spec, nil)) == 0 {
 			t.Errorf("a huge %s is accepted", path)
 		}
 	}

@@ -1,7 +1,7 @@
 package controllers
 
 import (
-	"github.com/posnet/posnet/internal/manifests/stakeplan"
+	"github.com/posnet/posnet/internal/manifest/stakeplan"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 

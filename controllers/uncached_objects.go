@@ -12,7 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/posnet/posnet/controllers/apply"
+	"github.com/posnet/posnet/controllers/internal/apply"
 	"github.com/posnet/posnet/controllers/resources"
 )
 

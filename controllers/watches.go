@@ -12,10 +12,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/internal/nettest"
 	"github.com/posnet/posnet/controllers/internal/stored"
-	"github.com/posnet/posnet/controllers/nodemonitor"
+	"github.com/posnet/posnet/controllers/internal/testdriver"
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/control/nodemonitor"
 )
 
 // isEdited selects the changes of a network that trigger a reconcile at once.
@@ -31,7 +31,7 @@ type kindWatch struct {
 func (r *Reconciler) watches() []kindWatch {
 	watches := []kindWatch{
 		{stored.Metadata(v1alpha1.Kind), handler.Funcs{UpdateFunc: r.checkStatusLater}},
-		{stored.Kind(v1alpha1.TestKind), handler.EnqueueRequestsFromMapFunc(nettest.MapToNetwork)},
+		{stored.Kind(v1alpha1.TestKind), handler.EnqueueRequestsFromMapFunc(testdriver.MapToNetwork)},
 		{&corev1.Pod{}, r.podEvents()},
 	}
 	for kind := range objectKinds() {

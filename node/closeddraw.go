@@ -4,7 +4,7 @@ import (
 	"context"
 
 	"github.com/posnet/posnet/node/engine"
-	"github.com/posnet/posnet/node/errdefs"
+	"github.com/posnet/posnet/node/rpc/errdefs"
 	"github.com/posnet/posnet/node/types"
 )
 

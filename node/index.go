@@ -3,7 +3,7 @@ package node
 import (
 	"context"
 
-	"github.com/posnet/posnet/node/internal/index"
+	"github.com/posnet/posnet/node/chain/index"
 	"github.com/posnet/posnet/node/rpc"
 	"github.com/posnet/posnet/node/store"
 )

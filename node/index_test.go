@@ -12,16 +12,16 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/freeport"
+	"github.com/posnet/posnet/internal/testkits/processes"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
+	"github.com/posnet/posnet/internal/testkits/testchain"
+	"github.com/posnet/posnet/node/chain/index"
 	"github.com/posnet/posnet/node/genesis"
-	"github.com/posnet/posnet/node/internal/index"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/freeport"
-	"github.com/posnet/posnet/test/processes"
-	"github.com/posnet/posnet/test/testchain"
 )
 
 // A node with blocks and without an index is killed after it has stored the first segment.

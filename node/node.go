@@ -14,17 +14,16 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
+	"github.com/posnet/posnet/internal/basics/clock"
 	"github.com/posnet/posnet/internal/basics/oserror"
-	"github.com/posnet/posnet/internal/protocol/allowedhosts"
-	"github.com/posnet/posnet/node/clock"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/console"
 	"github.com/posnet/posnet/node/engine"
 	"github.com/posnet/posnet/node/faults"
+	"github.com/posnet/posnet/node/faults/misbehavior"
 	"github.com/posnet/posnet/node/genesis"
-	"github.com/posnet/posnet/node/internal/misbehavior"
-	"github.com/posnet/posnet/node/loglimit"
-	"github.com/posnet/posnet/node/monitoring"
+	"github.com/posnet/posnet/node/health/monitoring"
+	"github.com/posnet/posnet/node/internal/loglimit"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/rpc"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -169,14 +168,14 @@ func (n *Node) openPorts(
 	injector.SetValidator(n.validator)
 	n.addCloser(injector.Close)
 
-	for _, warning := range allowedhosts.Warnings(o.Config.AllowedHosts) {
+	for _, warning := range config.HostWarnings(o.Config.AllowedHosts) {
 		o.Logger.Warn(warning)
 	}
 
 	apiOptions := rpc.Options{
 		Logger: o.Logger, Version: o.Version, Registerer: registry, AllowedHosts: o.Config.AllowedHosts,
 		Guests: guests, Faults: injector, Index: index, NewSubmitter: backend.NewSubmitter,
-		Reverts: o.Reverts, LastRevert: o.LastRevert, IsLoopback: allowedhosts.IsLoopback(listen.API),
+		Reverts: o.Reverts, LastRevert: o.LastRevert, IsLoopback: config.IsLoopback(listen.API),
 	}
 	// The node derives this name, because a new field in its configuration would restart pinned nodes at an upgrade.
 	// On a laptop, the name is no Service: a search domain or another host of the LAN could resolve it.
@@ -196,7 +195,7 @@ func (n *Node) openPorts(
 			probes := monitoring.Probes{Alive: n.engine.Alive, Ready: n.ready}
 			server := monitoring.Server{
 				Probes: probes, Metrics: registry, Logger: o.Logger, Pprof: o.Config.Pprof,
-				IsLoopback: allowedhosts.IsLoopback(listen.Metrics), AllowedHosts: o.Config.AllowedHosts,
+				IsLoopback: config.IsLoopback(listen.Metrics), AllowedHosts: o.Config.AllowedHosts,
 			}
 			return server.Serve(ctx, l)
 		}},

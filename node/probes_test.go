@@ -5,8 +5,8 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/testchain"
+	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/testchain"
 )
 
 func TestProbes(t *testing.T) {

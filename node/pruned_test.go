@@ -7,12 +7,12 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/client/light"
+	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/testchain"
+	"github.com/posnet/posnet/internal/verify"
+	"github.com/posnet/posnet/internal/verify/source"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/testchain"
-	"github.com/posnet/posnet/verify"
-	"github.com/posnet/posnet/verify/source"
 )
 
 // Everything that reads the changes of the validator set works on a node that has pruned most of them.

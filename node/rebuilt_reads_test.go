@@ -10,11 +10,11 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/internal/protocol/operations"
+	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/rpc/operations"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/node/validation"
-	"github.com/posnet/posnet/test/testchain"
 )
 
 type phase int

@@ -11,11 +11,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/testchain"
 )
 
 func soleValidator() Options {

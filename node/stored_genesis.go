@@ -4,9 +4,9 @@ import (
 	"encoding/json"
 	"path/filepath"
 
+	"github.com/posnet/posnet/internal/basics/jsonfile"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/store"
-	"github.com/posnet/posnet/node/types/jsonfile"
 )
 
 // maxIdentityBytes limits the identity file of a data directory, which has about 300 bytes.

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/freeport"
 	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/posnettest"
-	"github.com/posnet/posnet/test/freeport"
 )
 
 func check(t *testing.T, err error) {

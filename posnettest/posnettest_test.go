@@ -185,7 +185,7 @@ func TestImports(t *testing.T) {
 		t.Fatalf("go list: %v\n%s", err, out)
 	}
 	for line := range strings.Lines(string(out)) {
-		for _, heavy := range []string{"k8s.io/api", "pebble", "cel-go", "posnet/node/engine", "posnet/devnet"} {
+		for _, heavy := range []string{"k8s.io/api", "pebble", "cel-go", "posnet/node/engine", "posnet/internal/localnet"} {
 			if strings.Contains(line, heavy) {
 				t.Errorf("posnettest imports %s", line)
 			}

@@ -28,9 +28,9 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/internal/testkits/freeport"
+	"github.com/posnet/posnet/internal/testkits/kubetest"
 	"github.com/posnet/posnet/internal/testkits/releasetest"
-	"github.com/posnet/posnet/test/freeport"
-	"github.com/posnet/posnet/test/kubetest"
 )
 
 var (

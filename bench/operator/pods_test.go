@@ -11,9 +11,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/basics/jsonfile"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
-	"github.com/posnet/posnet/node/types/jsonfile"
 )
 
 const (

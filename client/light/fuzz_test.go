@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/client/light"
-	"github.com/posnet/posnet/test/fuzzcheck"
-	"github.com/posnet/posnet/test/testchain"
+	"github.com/posnet/posnet/internal/testkits/fuzzcheck"
+	"github.com/posnet/posnet/internal/testkits/testchain"
 )
 
 // FuzzInclusionProof verifies arbitrary proofs. A valid proof for this network must be that of a

@@ -9,10 +9,10 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/posnet/posnet/client/light"
+	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/testchain"
 )
 
 // jsonRoundTrip returns a proof as read from a file.

@@ -8,9 +8,9 @@ import (
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/node/stateproof"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/node/validation"
+	"github.com/posnet/posnet/node/validation/stateproof"
 )
 
 // SnapshotOptions are options of FetchSnapshot.

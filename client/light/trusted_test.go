@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/client/light"
+	"github.com/posnet/posnet/internal/testkits/fuzzcheck"
+	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/test/fuzzcheck"
-	"github.com/posnet/posnet/test/testchain"
 )
 
 // proofFrom returns the proof of the newest block's first record, starting at a height.

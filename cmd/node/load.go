@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/posnet/posnet/loadgen/testload"
+	"github.com/posnet/posnet/internal/nettest/loadgen"
 )
 
 func newLoad() *cobra.Command {
@@ -42,7 +42,7 @@ this command for tests.`,
 }
 
 func serveLoad(ctx context.Context, nodes []string, rate int, listen string) error {
-	load := testload.Start(nodes, rate)
+	load := loadgen.StartTest(nodes, rate)
 	defer load.Close()
 	server := &http.Server{Addr: listen, Handler: load, ReadHeaderTimeout: 10 * time.Second}
 	defer context.AfterFunc(ctx, func() { _ = server.Close() })()

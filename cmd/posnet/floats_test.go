@@ -3,7 +3,7 @@ package main
 import (
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"github.com/posnet/posnet/test/floatcheck"
+	"github.com/posnet/posnet/internal/testkits/floatcheck"
 )
 
 // survivesFloat implements "floatsafe FILE...": no number in these files of JSON changes in a float64.

@@ -4,9 +4,9 @@ package main
 import (
 	"os"
 
-	"github.com/posnet/posnet/devnet/validator"
 	"github.com/posnet/posnet/internal/basics/release"
 	"github.com/posnet/posnet/internal/cli"
+	"github.com/posnet/posnet/internal/localnet/validator"
 )
 
 // version is a variable so that the linker can set it: see VERSION in the Makefile.

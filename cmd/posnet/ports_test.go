@@ -8,8 +8,8 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/freeport"
+	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/freeport"
 )
 
 // occupyPort listens on a free port until the script ends: "occupy VARIABLE" sets the variable

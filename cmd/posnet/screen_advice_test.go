@@ -13,9 +13,9 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/config/samples"
-	"github.com/posnet/posnet/devnet/manifest"
-	"github.com/posnet/posnet/devnet/screen"
-	"github.com/posnet/posnet/devnet/watch"
+	"github.com/posnet/posnet/internal/localnet/screen"
+	"github.com/posnet/posnet/internal/localnet/watch"
+	"github.com/posnet/posnet/internal/manifest"
 )
 
 // The commands in the help of the live screen reach a network with its own directory and ports.

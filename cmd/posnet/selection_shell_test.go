@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
-	"github.com/posnet/posnet/test/await"
 )
 
 const freePorts = " --api-port 0 --p2p-port 0 --metrics-port 0"

@@ -13,8 +13,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/config/crd"
-	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/manifests/immutable"
+	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/types"
 )
@@ -70,7 +69,7 @@ func checkEachEdit(t *testing.T, spec string, unused ...string) {
 		otherErrors := errs.Filter(func(err error) bool { return strings.Contains(err.Error(), "immutable") })
 		isImmutable, isValid := len(otherErrors) < len(errs), len(otherErrors) == 0
 
-		if field, isChanged := immutable.ChangedField(&before.Spec, &after.Spec); isChanged != isImmutable || !strings.HasPrefix(path, field) {
+		if field, isChanged := topology.ChangedField(&before.Spec, &after.Spec); isChanged != isImmutable || !strings.HasPrefix(path, field) {
 			t.Errorf("after an edit of %s, the list names %q, and the CRD reports %v", path, field, errs)
 		}
 

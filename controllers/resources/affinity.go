@@ -5,12 +5,10 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
-	"github.com/posnet/posnet/internal/manifests/placement"
 )
 
 // affinity returns the affinity of the manifest. If the manifest has no rules for the distribution of pods, it adds terms.
-func affinity(in Input, terms []placement.Term) *corev1.Affinity {
+func affinity(in Input, terms []spreadTerm) *corev1.Affinity {
 	t := in.Network.Spec.Template
 	if len(t.TopologySpreadConstraints) > 0 || t.Affinity != nil && t.Affinity.PodAntiAffinity != nil {
 		return t.Affinity
@@ -30,7 +28,7 @@ func affinity(in Input, terms []placement.Term) *corev1.Affinity {
 	return out
 }
 
-func affinityTerm(network string, term placement.Term) corev1.PodAffinityTerm {
+func affinityTerm(network string, term spreadTerm) corev1.PodAffinityTerm {
 	selector := &metav1.LabelSelector{MatchLabels: podSelector(network)}
 	operator := metav1.LabelSelectorOpIn
 	if term.IsRest {

@@ -12,7 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/manifest/topology"
 )
 
 // LabelTest of the objects of a load generator is the name of its test.

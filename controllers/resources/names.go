@@ -2,7 +2,7 @@ package resources
 
 import (
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/manifest/topology"
 )
 
 // The name of a StatefulSet has at most 52 characters, because Kubernetes appends a hash to it in a

@@ -13,8 +13,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/manifests/placement"
+	"github.com/posnet/posnet/internal/manifest/topology"
 )
 
 // Files in a pod. ConfigMaps are mounted as directories, because the kubelet does not update single
@@ -49,7 +48,7 @@ const (
 
 // podTemplate must return the same template as earlier releases for a node whose image is in the spec. Otherwise an
 // upgrade of the operator would restart it, with a template that its program may not understand.
-func podTemplate(in Input, node topology.Node, terms []placement.Term) corev1.PodTemplateSpec {
+func podTemplate(in Input, node topology.Node, terms []spreadTerm) corev1.PodTemplateSpec {
 	in.Network = withOverrides(in.Network, node.Overrides)
 	n, template := in.Network, in.Network.Spec.Template
 	spec := podSpec(n, nodeContainer(in), terminationGracePeriodSeconds)

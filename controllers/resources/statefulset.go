@@ -10,8 +10,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/manifests/placement"
+	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -26,7 +25,7 @@ func statefulSet(in Input, node topology.Node, networkID types.Hash) *appsv1.Sta
 	if n.Spec.Hibernate {
 		replicas = 0
 	}
-	byStake := placement.ByStake(in.Genesis.Validators)
+	byStake := spreadByStake(in.Genesis.Validators)
 	template := podTemplate(in, node, byStake)
 	m := meta(n, StatefulSetName(n.Name, node.Name), ValidatorLabels(n.Name, node.Name))
 	m.Annotations = map[string]string{
@@ -40,7 +39,7 @@ func statefulSet(in Input, node topology.Node, networkID types.Hash) *appsv1.Sta
 	// These are not part of the hash, see KeepRole.
 	own := in
 	own.Network = withOverrides(n, node.Overrides)
-	template.Spec.Affinity = affinity(own, append(byStake, placement.ByCount(in.Genesis.Validators)...))
+	template.Spec.Affinity = affinity(own, append(byStake, spreadByCount(in.Genesis.Validators)...))
 	template.Labels[LabelRole] = in.role(node.Name)
 
 	return &appsv1.StatefulSet{

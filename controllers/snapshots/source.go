@@ -17,10 +17,10 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	nodeclient "github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/client/light"
-	"github.com/posnet/posnet/controllers/nodemonitor"
+	"github.com/posnet/posnet/internal/control/nodemonitor"
 	"github.com/posnet/posnet/node/genesis"
-	"github.com/posnet/posnet/node/stateproof"
 	"github.com/posnet/posnet/node/types"
+	"github.com/posnet/posnet/node/validation/stateproof"
 )
 
 const (

@@ -18,10 +18,10 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/internal/manifests/inherit"
+	"github.com/posnet/posnet/internal/manifest/inherit"
+	"github.com/posnet/posnet/internal/testkits/await"
+	testkube "github.com/posnet/posnet/internal/testkits/kubetest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
-	"github.com/posnet/posnet/test/await"
-	testkube "github.com/posnet/posnet/test/kubetest"
 )
 
 const appArmorPrefix = "container.apparmor.security.beta.kubernetes.io/"

@@ -25,11 +25,11 @@ import (
 	"github.com/posnet/posnet/controllers/internal/speclimits"
 	"github.com/posnet/posnet/controllers/internal/statustext"
 	"github.com/posnet/posnet/controllers/internal/stored"
-	"github.com/posnet/posnet/controllers/testrun"
-	"github.com/posnet/posnet/controllers/validation"
 	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/internal/control/reset"
-	"github.com/posnet/posnet/internal/protocol/allowedhosts"
+	"github.com/posnet/posnet/internal/manifest/speccheck"
+	"github.com/posnet/posnet/internal/nettest"
+	"github.com/posnet/posnet/node/config"
 )
 
 // If no operator responds, objects are accepted unchecked.
@@ -68,7 +68,7 @@ func (v networkValidator) ValidateCreate(_ context.Context, o object) (admission
 		errs = speclimits.Check(&n.Spec, v1alpha1.AcceptedSpec{})
 	}
 	if len(errs) == 0 {
-		errs = slices.Concat(validation.Spec(&n.Spec, v.forbiddenPodLabels), objectErrors(&n.Spec))
+		errs = slices.Concat(speccheck.Spec(&n.Spec, v.forbiddenPodLabels), objectErrors(&n.Spec))
 	}
 
 	return v.specWarnings(&n.Spec), rejection(o, errs)
@@ -87,7 +87,7 @@ func (v networkValidator) ValidateUpdate(_ context.Context, old, updated object)
 		errs = speclimits.Check(&n.Spec, speclimits.Measure(&was.Spec))
 	}
 	if len(errs) == 0 {
-		errs = slices.Concat(validation.Spec(&n.Spec, v.forbiddenPodLabels), newErrors(objectErrors(&was.Spec), objectErrors(&n.Spec)))
+		errs = slices.Concat(speccheck.Spec(&n.Spec, v.forbiddenPodLabels), newErrors(objectErrors(&was.Spec), objectErrors(&n.Spec)))
 	}
 
 	if equality.Semantic.DeepEqual(was.Spec.Ledger, n.Spec.Ledger) {
@@ -167,7 +167,7 @@ func classWarnings(old, updated *v1alpha1.PosNetwork) admission.Warnings {
 
 // specWarnings reports the risks of a spec, whether or not it is new.
 func (v networkValidator) specWarnings(spec *v1alpha1.PosNetworkSpec) admission.Warnings {
-	return slices.Concat(v.drainWarnings(spec), allowedhosts.Warnings(spec.API.AllowedHosts))
+	return slices.Concat(v.drainWarnings(spec), config.HostWarnings(spec.API.AllowedHosts))
 }
 
 func (v networkValidator) drainWarnings(spec *v1alpha1.PosNetworkSpec) admission.Warnings {
@@ -208,7 +208,7 @@ func testSpecErrors(o object) field.ErrorList {
 		errs = speclimits.CheckTest(&t.Spec)
 	}
 	if len(errs) == 0 {
-		_, errs = testrun.New(t)
+		_, errs = nettest.New(t)
 	}
 
 	return errs

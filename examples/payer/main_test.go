@@ -7,9 +7,9 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/posnettest"
-	"github.com/posnet/posnet/test/await"
 )
 
 // TestMain builds the posnet program of this repository. Your own tests do not need it.

@@ -3,8 +3,8 @@ package main
 import (
 	"maps"
 
-	"github.com/posnet/posnet/internal/protocol/operations"
 	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/rpc/operations"
 )
 
 type object = map[string]any

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/posnet/posnet/internal/protocol/operations"
 	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/rpc/operations"
 )
 
 type operation = operations.Operation

@@ -3,7 +3,7 @@ package main
 import (
 	"slices"
 
-	"github.com/posnet/posnet/internal/protocol/operations"
+	"github.com/posnet/posnet/node/rpc/operations"
 	"github.com/posnet/posnet/node/types"
 )
 

@@ -12,8 +12,8 @@ import (
 	"github.com/invopop/jsonschema"
 	"sigs.k8s.io/yaml"
 
-	"github.com/posnet/posnet/internal/protocol/operations"
 	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/rpc/operations"
 )
 
 //go:embed typescript.yaml

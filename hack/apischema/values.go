@@ -9,7 +9,7 @@ import (
 
 	"github.com/invopop/jsonschema"
 
-	"github.com/posnet/posnet/internal/protocol/operations"
+	"github.com/posnet/posnet/node/rpc/operations"
 )
 
 // Fields describe the objects that have no Go struct. Here, their type can also be a schema.

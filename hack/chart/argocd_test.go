@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/conditions"
-	"github.com/posnet/posnet/controllers/testrun"
+	"github.com/posnet/posnet/internal/control/conditions"
+	"github.com/posnet/posnet/internal/nettest"
 	"github.com/posnet/posnet/internal/testkits/argotest"
 	"github.com/posnet/posnet/node/rpc/message"
 )
@@ -65,7 +65,7 @@ func TestArgoHealthOfTestsAndSnapshots(t *testing.T) {
 			"": "Progressing", "Passed": "Healthy", "Failed": "Degraded", "Error": "Degraded",
 		} {
 			status := &v1alpha1.PosTestStatus{ObservedGeneration: 1}
-			testrun.Restore(status, time.Now(), verdict, "a message")
+			nettest.Restore(status, time.Now(), verdict, "a message")
 			if got := argoHealth(t, kind, status); got != want {
 				t.Errorf("%s with the verdict %q: got %s, want %s", kind, verdict, got, want)
 			}

@@ -18,10 +18,10 @@ import (
 
 	"github.com/posnet/posnet/controllers"
 	"github.com/posnet/posnet/controllers/webhook"
+	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/freeport"
+	testkube "github.com/posnet/posnet/internal/testkits/kubetest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/freeport"
-	testkube "github.com/posnet/posnet/test/kubetest"
 )
 
 func newSecret(namespace, name string) *corev1.Secret {

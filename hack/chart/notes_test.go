@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
-	testkube "github.com/posnet/posnet/test/kubetest"
+	testkube "github.com/posnet/posnet/internal/testkits/kubetest"
 )
 
 // indentedLine matches the lines of the notes that a user pastes into a shell.

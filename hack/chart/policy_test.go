@@ -14,8 +14,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
-	"github.com/posnet/posnet/test/await"
-	testkube "github.com/posnet/posnet/test/kubetest"
+	"github.com/posnet/posnet/internal/testkits/await"
+	testkube "github.com/posnet/posnet/internal/testkits/kubetest"
 )
 
 const operatorUser = "system:serviceaccount:" + namespace + ":posnet-operator"

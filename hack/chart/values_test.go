@@ -11,7 +11,7 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	testkube "github.com/posnet/posnet/test/kubetest"
+	testkube "github.com/posnet/posnet/internal/testkits/kubetest"
 )
 
 const monitoringValues = "serviceMonitor=true,alerts=true,dashboards=true"

@@ -29,22 +29,22 @@ func plant(t *testing.T, file, source string) string {
 func TestPlantedImports(t *testing.T) {
 	for _, c := range []struct{ file, source, want string }{
 		{"internal/basics/pause/a.go", `import "~/node/types"`, `"node" is above "basics"`},
-		{"controllers/testrun/a.go", `import "~/internal/control/poll"`, `"control" is above "network tests"`},
+		{"internal/nettest/a.go", `import "~/internal/control/poll"`, `"control" is above "network tests"`},
 		{"cmd/operator/a_windows.go", `import _ "~/internal/testkits/timingtest"`, "test kits"},
-		{"node/engine/a.go", `import "~/node/internal/parttest"`, "test kits"},
-		{"devnet/a.go", `import "~/test/freeport"`, "test kits"},
+		{"node/engine/a.go", `import "~/internal/testkits/parttest"`, "test kits"},
+		{"internal/localnet/a.go", `import "~/internal/testkits/freeport"`, "test kits"},
 		{"internal/cli/test/a.go", `import "testing"`, "test kit"},
 		{"internal/unlisted/a.go", `import "~/node/types"`, "to a layer"},
 		{"node/ledger/a.go", `import "~/node/store"`, "may import only"},
 		{"node/pool/a_test.go", `import "k8s.io/utils/ptr"`, "not a manifest"},
 		{"controllers/a.go", `import "~/node"`, "in pods"},
-		{"devnet/a.go", `import "~/controllers/apply"`, "only the operator"},
+		{"internal/localnet/a.go", `import "~/controllers/resources"`, "only the operator"},
 		{"node/pool/a.go", `import wall "time"; var now = wall.Now`, "time.Now"},
 
 		{"controllers/a.go", `import "~/node/genesis"`, ""},
 		{"node/pool/a.go", `import "time"; var d = time.Second`, ""},
 		{"node/config/a.go", `import "sigs.k8s.io/json"`, ""},
-		{"node/ledger/a_test.go", `import ("os"; "~/test/testchain")`, ""},
+		{"node/ledger/a_test.go", `import ("os"; "~/internal/testkits/testchain")`, ""},
 	} {
 		got := plant(t, c.file, c.source)
 		if !strings.Contains(got, c.want) || c.want == "" && got != "" {

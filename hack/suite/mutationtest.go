@@ -20,11 +20,11 @@ import (
 
 // mutatedPackages are the pure cores of docs/architecture.md, and other packages that decide much and need no network.
 var mutatedPackages = []string{
-	"controllers/testrun", "internal/control/converge", "node/ledger", "node/consensus", "internal/control/poll",
-	"internal/protocol/liveness", "internal/networktests/transfers",
+	"internal/nettest", "internal/control/converge", "node/ledger", "node/consensus", "internal/control/poll",
+	"node/health/liveness", "internal/nettest/transfers",
 
 	"internal/cli/shrink", "internal/cli/lab/requirements", "internal/cli/lab/dialogue", "internal/control/mining",
-	"controllers/internal/miner", "controllers/internal/podcheck", "internal/manifests/inherit", "internal/protocol/faultfile",
+	"controllers/internal/miner", "controllers/internal/podcheck", "internal/manifest/inherit", "node/config/faultfile",
 }
 
 // goalPercent of a package's mutants must be caught. It leaves room for those that change no behavior.

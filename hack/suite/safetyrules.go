@@ -15,9 +15,9 @@ var safetyRules = []string{
 	// It takes a host as drained or lost, a volume as local, and a quorum as unknown.
 	"internal/control/hosts",
 	"controllers/internal/successor",
-	"controllers/conditions/unreachable.go",
+	"internal/control/conditions/unreachable.go",
 	// A node that is down counts as starting, so that no failure is reported.
-	"controllers/conditions/start.go",
+	"internal/control/conditions/start.go",
 	// A spec or a test is refused for its size or its pods.
 	"controllers/internal/speclimits",
 	// A move locks or unlocks a key, deletes a volume, and creates the next one.
@@ -26,8 +26,8 @@ var safetyRules = []string{
 	"internal/control/reset",
 	"controllers/internal/preflight",
 	// A test begins, kills a pod, wipes a volume, loses its consent, keeps a restored verdict, or has lost its load.
-	"controllers/internal/nettest/rules.go",
-	"controllers/internal/nettest/command.go",
+	"controllers/internal/testdriver/rules.go",
+	"controllers/internal/testdriver/command.go",
 	// A snapshot is saved only once, is recent, and is ready.
 	"controllers/snapshots/status.go",
 
@@ -41,9 +41,9 @@ var safetyRules = []string{
 	"internal/control/livefault/wipe.go",
 
 	// Reset and down select a network, fork overwrites files, and a tethered network deletes its directory.
-	"internal/cli/network/guards.go",
-	"internal/localnet/selection.go",
-	"internal/localnet/scope.go",
+	"internal/cli/local/guards.go",
+	"internal/localnet/admin/selection.go",
+	"internal/localnet/admin/scope.go",
 	// A command pays on a network or changes it, although the project or a variable stands for another.
 	"internal/cli/endpoint/mismatch.go",
 	// A test or the user's command has passed, and the logs are deleted.
@@ -53,43 +53,45 @@ var safetyRules = []string{
 	"internal/cli/chain/fork_verdict.go",
 
 	// On a laptop, a validator's process starts, stops or restarts, its data is wiped, and its lost keys are given up.
-	"devnet/internal/lifecycle",
+	"internal/localnet/lifecycle",
 	// A revert spares the work of other test processes.
-	"devnet/internal/commands/test_processes.go",
+	"internal/localnet/commands/test_processes.go",
 	// A changed configuration needs a restart.
-	"devnet/internal/plan/rollout.go",
+	"internal/localnet/plan/rollout.go",
 	// A network or a node is ready, or has reached the height of --until.
-	"devnet/internal/readiness",
-	"devnet/watch/start.go",
+	"internal/localnet/readiness",
+	"internal/localnet/watch/start.go",
 	// A crash, a taken port or a slow host changes the verdict of a test.
-	"devnet/internal/testverdict",
+	"internal/localnet/testverdict",
 	// An exit is a clean stop, a crash or a failed start.
-	"devnet/validator/exit.go",
+	"internal/localnet/validator/exit.go",
 	// A directory belongs to posnet, and a reset deletes a file in it.
-	"devnet/state/entries.go",
+	"internal/localnet/state/entries.go",
 
 	// A node replaces its blocks with a snapshot, or waits as a stranded archive.
-	"node/statesync/localchain.go",
+	"node/catchup/statesync/localchain.go",
 	// It prunes a block, reacts to a lack of space, reports a full volume, and deletes files to open its database.
 	"node/chain/retention.go",
-	"node/internal/pruning/spaceplan.go",
+	"node/chain/pruning/spaceplan.go",
 	"node/store/pebble_recovery.go",
 	// It stores an old block of a peer, and reports that backfill has ended.
-	"node/internal/backfill",
+	"node/catchup/backfill",
 	// It deletes the index and the events of pruned blocks.
-	"node/internal/index/retention.go",
-	"node/internal/eventlog/retention.go",
+	"node/chain/index/retention.go",
+	"node/chain/eventlog/retention.go",
 	// It starts with a key, and signs again after it has lost its double-sign state or its blocks.
 	"node/keys.go",
-	"node/doublesign/observation.go",
-	"node/internal/rejoin",
-	"node/internal/voting/lostdata.go",
+	"node/signer/rejoin/observation.go",
+	"node/signer/rejoin/rounds.go",
+	"node/signer/rejoin/rule.go",
+	"node/signer/rejoin/witnesses.go",
+	"node/signer/rejoin/lostdata.go",
 	// It is alive and ready.
-	"node/internal/health/probes.go",
-	"node/peers/readiness.go",
+	"node/health/probes.go",
+	"node/p2p/peers/readiness.go",
 	// A status shows a halt, or an archive at risk.
-	"internal/protocol/nodestatus",
-	"internal/protocol/archive",
+	"node/health/nodestatus",
+	"node/health/archive",
 	// A time limit ends, although a node may still catch up.
-	"internal/protocol/catchup",
+	"node/health/catchup",
 }

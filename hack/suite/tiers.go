@@ -16,7 +16,7 @@ const (
 	secondTierImport = module + "internal/testkits/secondtier"
 
 	// apiServerImport starts an API server. Its users run last in the first tier, because the first run must fetch one.
-	apiServerImport = module + "test/kubetest"
+	apiServerImport = module + "internal/testkits/kubetest"
 )
 
 // selectAll runs long tests and slow packages without fullVariable, and so in the sizes of the first tier.
@@ -28,7 +28,8 @@ var nestedModules = []string{"hack/artifacts", "hack/compat", "hack/suite", "tes
 // startOrder is the order of the packages within their tier.
 var startOrder = []string{
 	// The longest of the second tier are first, so that no processor of a large host is idle at the end.
-	"./node/sim", "./test/page", "./test/...", "./cmd/posnet", "./devnet", "./devnet/testdriver", "./posnettest", "./test/manual",
+	"./node/sim", "./test/page", "./test/...", "./cmd/posnet", "./internal/localnet", "./internal/localnet/testdriver",
+	"./posnettest", "./test/manual",
 
 	// The first tier begins with small packages that "make posnet" has compiled, for an early result. The longest follow,
 	// and those that need further libraries of Kubernetes come late.
@@ -44,11 +45,14 @@ var secondTierConcurrency = max(1, runtime.NumCPU()/4)
 
 // racePackages are those in which goroutines share data. They run in the sizes of the first tier.
 var racePackages = []string{
-	"./client/...", "./internal/localnet", "./internal/protocol/staking", "./test/linearizability",
-	"./devnet", "./devnet/logs", "./devnet/manifest", "./devnet/screen", "./devnet/state",
-	"./devnet/testdriver", "./devnet/watch", "./devnet/internal/commands", "./devnet/internal/drivertest",
-	"./node", "./node/admission", "./node/console", "./node/engine", "./node/internal/...", "./node/p2p",
-	"./node/pool", "./node/rpc/...", "./node/store",
+	"./client/...", "./test/linearizability", "./internal/manifest",
+	"./internal/localnet", "./internal/localnet/admin", "./internal/localnet/commands", "./internal/localnet/logs",
+	"./internal/localnet/screen", "./internal/localnet/state", "./internal/localnet/supervisor", "./internal/localnet/testdriver",
+	"./internal/localnet/watch",
+	"./node", "./node/catchup/backfill", "./node/chain/accountfilter", "./node/chain/equivocation", "./node/chain/eventlog",
+	"./node/chain/index", "./node/chain/pruning", "./node/console", "./node/engine/...", "./node/faults/misbehavior",
+	"./node/health", "./node/internal/...", "./node/ledger/staking", "./node/p2p", "./node/pool", "./node/pool/admission",
+	"./node/rpc/...", "./node/signer/rejoin", "./node/store",
 }
 
 // raceJobs need cgo. Without the tag, Pebble would then compile a C library that no release contains.
@@ -67,8 +71,8 @@ func raceJobs() (jobs []job) {
 
 // taggedJobs run the tests that need a build tag.
 var taggedJobs = []job{
-	{dir: ".", buildFlags: []string{"-tags=failpoints"}, packages: []string{"./node/failpoint"}},
-	{dir: ".", buildFlags: []string{"-tags=apiserver"}, packages: []string{"./devnet/manifest"}},
+	{dir: ".", buildFlags: []string{"-tags=failpoints"}, packages: []string{"./internal/basics/failpoint"}},
+	{dir: ".", buildFlags: []string{"-tags=apiserver"}, packages: []string{"./internal/manifest"}},
 }
 
 // fullVariable selects the second tier in a test. Package suitetest reads it.

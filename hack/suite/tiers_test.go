@@ -122,11 +122,11 @@ func TestEveryPackageIsInOneTier(t *testing.T) {
 func TestNamedPackageKeepsItsPosition(t *testing.T) {
 	t.Chdir(root)
 
-	packages, err := listTested(t.Context(), []string{"./test/page", "./test/...", "./devnet", "./test/manual"})
+	packages, err := listTested(t.Context(), []string{"./test/page", "./test/...", "./internal/localnet", "./test/manual"})
 	check(t, err)
 	got := sortIntoTiers(packages).second
 
-	first, last := []string{module + "test/page"}, []string{module + "devnet", module + "test/manual"}
+	first, last := []string{module + "test/page"}, []string{module + "internal/localnet", module + "test/manual"}
 	if len(got) < 4 || !slices.Equal(got[:1], first) || !slices.Equal(got[len(got)-2:], last) {
 		t.Errorf("the order is %q, want %q first and %q last", got, first, last)
 	}
@@ -168,7 +168,7 @@ func TestOnlyUsersOfTheAPIServerWaitForIt(t *testing.T) {
 	both, err := listTiers(t.Context())
 	check(t, err)
 
-	const format = `{{range .Deps}}{{if eq . "` + module + `test/kubetest"}}{{$.ImportPath}}{{end}}{{end}}`
+	const format = `{{range .Deps}}{{if eq . "` + module + `internal/testkits/kubetest"}}{{$.ImportPath}}{{end}}{{end}}`
 	users := strings.Fields(goOutput(t, ".", append([]string{"list", "-test", "-f", format}, both.first...)...))
 
 	waits := false

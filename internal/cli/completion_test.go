@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/posnet/posnet/test/freeport"
+	"github.com/posnet/posnet/internal/testkits/freeport"
 )
 
 var (

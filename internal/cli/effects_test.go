@@ -9,10 +9,10 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/inprocess"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/inprocess"
 )
 
 func assertMatch(t *testing.T, text, pattern string) {

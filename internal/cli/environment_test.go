@@ -6,9 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/devnet/state"
-	"github.com/posnet/posnet/internal/localnet"
-	"github.com/posnet/posnet/internal/localnet/layout"
+	"github.com/posnet/posnet/internal/localnet/admin"
+	"github.com/posnet/posnet/internal/localnet/state"
 )
 
 func TestCommandsSpareAnotherNetworkThanTheEnvironments(t *testing.T) {
@@ -22,11 +21,11 @@ func TestCommandsSpareAnotherNetworkThanTheEnvironments(t *testing.T) {
 	stored, err := state.Open(dir, own.Name)
 	must(t, err)
 	stored.Close()
-	must(t, os.WriteFile(filepath.Join(dir, own.Name, layout.Genesis), own.Encode(), 0o600))
+	must(t, os.WriteFile(filepath.Join(dir, own.Name, state.GenesisFile), own.Encode(), 0o600))
 
 	for _, line := range []string{"reset", "revert a", "checkpoint save a", "checkpoint delete a"} {
 		_, err := posnet(t.Context(), strings.Fields(line)...)
-		if err == nil || !strings.Contains(err.Error(), "POSNET_URL") || !localnet.HasChain(dir, own.Name) {
+		if err == nil || !strings.Contains(err.Error(), "POSNET_URL") || !admin.HasChain(dir, own.Name) {
 			t.Fatalf("%s: got %v", line, err)
 		}
 	}
@@ -36,7 +35,7 @@ func TestCommandsSpareAnotherNetworkThanTheEnvironments(t *testing.T) {
 			t.Errorf("%s: %v", line, err)
 		}
 	}
-	if localnet.HasChain(dir, own.Name) {
+	if admin.HasChain(dir, own.Name) {
 		t.Error("a reset that names the network has kept its chain")
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/localnet/layout"
+	"github.com/posnet/posnet/internal/localnet/state"
 )
 
 // withoutNetworkFlag has the reason for each command or group that selects no existing network.
@@ -39,7 +39,7 @@ func TestUnclearNetworksAreRejected(t *testing.T) {
 	dir := isolate(t)
 	for _, name := range []string{"alpha", "beta"} {
 		must(t, os.Mkdir(filepath.Join(dir, name), 0o700))
-		must(t, os.WriteFile(filepath.Join(dir, name, layout.Genesis), []byte("{}"), 0o600))
+		must(t, os.WriteFile(filepath.Join(dir, name, state.GenesisFile), []byte("{}"), 0o600))
 	}
 
 	// The keys are the arguments in the usage of a command.

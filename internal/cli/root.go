@@ -19,8 +19,8 @@ import (
 	"github.com/posnet/posnet/internal/cli/cluster"
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/lab"
+	"github.com/posnet/posnet/internal/cli/local"
 	"github.com/posnet/posnet/internal/cli/manual"
-	"github.com/posnet/posnet/internal/cli/network"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/runnode"
 	"github.com/posnet/posnet/internal/cli/test"
@@ -98,7 +98,7 @@ func execute(ctx context.Context, root *cobra.Command) error {
 	}
 
 	if err := root.ExecuteContext(ctx); err != nil {
-		return network.Advise(err)
+		return local.Advise(err)
 	}
 
 	return out.Err()
@@ -118,23 +118,23 @@ transaction, such as a transfer or a delegation, a record.`
   posnet manual bookmark                  # search the manual for a word`
 
 	addGroup(root, "network", "Run a network:",
-		network.NewUp(),
-		network.NewInit(),
-		network.NewDown(),
-		network.NewLogs(),
-		network.NewStop(),
-		network.NewStart(),
-		network.NewFault(),
-		network.NewMine(),
-		network.NewSet(),
+		local.NewUp(),
+		local.NewInit(),
+		local.NewDown(),
+		local.NewLogs(),
+		local.NewStop(),
+		local.NewStart(),
+		local.NewFault(),
+		local.NewMine(),
+		local.NewSet(),
 		runnode.New(version),
 	)
 	addGroup(root, "state", "Save, go back, or start over:",
-		network.NewCheckpoint(),
-		network.NewRevert(),
-		network.NewReset(),
-		network.NewSnapshot(&endpoint.Flags{}),
-		network.NewFork(),
+		local.NewCheckpoint(),
+		local.NewRevert(),
+		local.NewReset(),
+		local.NewSnapshot(&endpoint.Flags{}),
+		local.NewFork(),
 	)
 	addGroup(root, "wallet", "Use accounts:",
 		wallet.NewSend(&endpoint.Flags{}),

@@ -3,8 +3,8 @@ package cli
 import (
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/testchain"
 )
 
 func TestHistorySaysWhatStakeRecordsDid(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/internal/manifest"
 )
 
 // yamlInputs are parts of a spec, in one line. Each has an error, or else a pattern for the value that is read.
@@ -150,11 +150,11 @@ func (e yamlEntrance) run(t *testing.T, spec string) (out, warnings, failure str
 
 // yamlDecoders has the files that may decode YAML, with the text that they decode. The package document is the parser.
 var yamlDecoders = map[string]string{
-	"devnet/manifest/edit.go":          "settings, whose spelling it checks",
-	"devnet/manifest/kinds.go":         "manifests, whose spelling it checks",
-	"devnet/manifest/snapshot.go":      "snapshots, whose accounts are one string",
-	"devnet/manifest/schema.go":        "the embedded CRDs",
-	"internal/cli/network/snapshot.go": "a snapshot that it has just encoded",
+	"internal/manifest/edit.go":        "settings, whose spelling it checks",
+	"internal/manifest/kinds.go":       "manifests, whose spelling it checks",
+	"internal/manifest/snapshot.go":    "snapshots, whose accounts are one string",
+	"internal/manifest/schema.go":      "the embedded CRDs",
+	"internal/cli/local/snapshot.go":   "a snapshot that it has just encoded",
 	"internal/cli/test/builtin.go":     "an embedded sample",
 	"internal/cli/test/conformance.go": "an embedded sample",
 }
@@ -162,7 +162,7 @@ var yamlDecoders = map[string]string{
 // Any other decoder would accept values that YAML does not read as they are written.
 func TestOnlyManifestDecodesYAML(t *testing.T) {
 	tree := os.DirFS("../..")
-	skipped := []string{"hack", "test", "internal/testkits", "internal/manifests/document"}
+	skipped := []string{"hack", "test", "internal/testkits", "internal/manifest/document"}
 
 	var found []string
 	must(t, fs.WalkDir(tree, ".", func(name string, entry fs.DirEntry, err error) error {
@@ -184,10 +184,10 @@ func TestOnlyManifestDecodesYAML(t *testing.T) {
 
 	for _, name := range found {
 		if yamlDecoders[name] == "" {
-			t.Errorf("%s decodes YAML: use devnet/manifest, and add the command to yamlEntrances", name)
+			t.Errorf("%s decodes YAML: use internal/manifest, and add the command to yamlEntrances", name)
 		}
 	}
-	if !slices.Contains(found, "devnet/manifest/kinds.go") || !slices.Contains(found, "devnet/manifest/schema.go") {
+	if !slices.Contains(found, "internal/manifest/kinds.go") || !slices.Contains(found, "internal/manifest/schema.go") {
 		t.Errorf("the check finds only the decoders in %q", found)
 	}
 }

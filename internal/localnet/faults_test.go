@@ -1,40 +1,64 @@
 package localnet
 
 import (
-	"context"
 	"testing"
+	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/control/livefault"
+	"github.com/posnet/posnet/internal/localnet/admin"
+	"github.com/posnet/posnet/internal/localnet/lifecycle"
 )
 
-// wipeRecorder passes on whether each wipe accepts a loss.
-type wipeRecorder struct {
-	livefault.Target
+// A node reads the fault file before it responds to polls, so a starting one can have a fault that no poll has shown.
+func TestClearWaitsForStartingNode(t *testing.T) {
+	t.Parallel()
 
-	acceptsLoss chan bool
-}
+	f := startTestNetwork(t, testManifest(t, fourValidators, ""))
+	f.awaitStatus("the network runs", func(s v1alpha1.PosNetworkStatus) bool { return s.Phase == v1alpha1.PhaseRunning })
 
-func (w wipeRecorder) Wipe(_ context.Context, _ string, o livefault.WipeOptions) (v1alpha1.FaultStatus, error) {
-	w.acceptsLoss <- o.AcceptsLoss
-	return v1alpha1.FaultStatus{}, nil
-}
-
-func TestWipeAcceptsALossOnlyIfTheUserDoes(t *testing.T) {
-	dir := t.TempDir()
-	target := wipeRecorder{acceptsLoss: make(chan bool, 1)}
-	serve(t, openDir(t, dir), Handlers{Faults: target})
-	n, err := Find(t.Context(), dir, "")
-	if err != nil {
+	d := startCommands(t, f.Network).Faults
+	if _, err := d.Add(t.Context(), "delay 50ms", time.Hour); err != nil {
 		t.Fatal(err)
 	}
 
-	for _, want := range []bool{false, true} {
-		if _, err := n.Faults().Wipe(t.Context(), "wipe dave", livefault.WipeOptions{AcceptsLoss: want}); err != nil {
-			t.Fatal(err)
-		}
-		if got := <-target.acceptsLoss; got != want {
-			t.Errorf("the user accepts a loss: %v; the wipe does: %v", want, got)
-		}
+	if err := f.Stop("d"); err != nil {
+		t.Fatal(err)
+	}
+	if err := f.Start("d"); err != nil {
+		t.Fatal(err)
+	}
+
+	// Start returns before the process exists. Until then, d cannot have read the file.
+	waitFor(t, func() bool { return f.pids()["d"] != 0 }, "d has a process")
+
+	start := time.Now()
+	if err := d.Clear(t.Context(), ""); err != nil {
+		t.Fatal(err)
+	}
+
+	waited := time.Since(start)
+	status, err := admin.LastStatus(t.Context(), f.Validators()[3].Address)
+	if isConfirmed := err == nil && status.Faults == nil; !isConfirmed && waited < lifecycle.SilenceTimeout {
+		t.Error("the faults count as ended, although d runs and has not responded")
+	}
+}
+
+// The chain is young, so the validator can stand in for the stopped archive.
+func TestWipedArchiveIsRestored(t *testing.T) {
+	t.Parallel()
+
+	f := startTestNetwork(t, testManifest(t, "[{name: a, stake: 1}, {name: keeper, stake: 0, replicas: 2, storage: {archive: true}}]", ""))
+	f.awaitStatus("the network runs", isRunning)
+	f.mustDo(f.Stop("keeper-1"))
+
+	d := startCommands(t, f.Network).Faults
+	waitFor(t, func() bool {
+		_, err := d.Check(t.Context(), "wipe keeper")
+		return err == nil
+	}, "the wipe is allowed")
+
+	status, err := d.Add(t.Context(), "wipe keeper", time.Minute)
+	if err != nil || status.Message != "restarted without data, and restored by the others" {
+		t.Errorf("got %q, %v", status.Message, err)
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/basics/expression"
-	"github.com/posnet/posnet/test/fuzzcheck"
+	"github.com/posnet/posnet/internal/testkits/fuzzcheck"
 )
 
 // maxCompileBytes limits the memory for compiling a rule of maximum length.

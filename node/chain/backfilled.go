@@ -4,9 +4,8 @@ import (
 	"encoding/binary"
 	"fmt"
 
-	"github.com/posnet/posnet/node/blockmeta"
-	"github.com/posnet/posnet/node/errdefs"
-	"github.com/posnet/posnet/node/internal/pruned"
+	"github.com/posnet/posnet/node/chain/blockmeta"
+	"github.com/posnet/posnet/node/rpc/errdefs"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -39,7 +38,7 @@ func (h History) readMeta(height uint64) (meta blockmeta.BlockMeta, isBackfilled
 	case err != nil:
 		return meta, false, err
 	case !ok && height < earliest:
-		return meta, false, pruned.Block(height, earliest)
+		return meta, false, errdefs.PrunedBlock(height, earliest)
 	case !ok:
 		return meta, false, fmt.Errorf("the metadata of height %d is missing: %w", height, blockmeta.ErrCorrupt)
 	}

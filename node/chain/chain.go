@@ -7,10 +7,10 @@ package chain
 import (
 	"sync"
 
-	"github.com/posnet/posnet/internal/protocol/staking"
+	"github.com/posnet/posnet/node/chain/eventlog"
 	"github.com/posnet/posnet/node/genesis"
-	"github.com/posnet/posnet/node/internal/eventlog"
 	"github.com/posnet/posnet/node/ledger"
+	"github.com/posnet/posnet/node/ledger/staking"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/node/validation"

@@ -7,11 +7,11 @@ import (
 	"testing"
 
 	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
-	"github.com/posnet/posnet/node/blockmeta"
-	"github.com/posnet/posnet/node/errdefs"
+	"github.com/posnet/posnet/internal/testkits/testchain"
+	"github.com/posnet/posnet/node/chain/blockmeta"
+	"github.com/posnet/posnet/node/rpc/errdefs"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/testchain"
 )
 
 func TestReopen(t *testing.T) {

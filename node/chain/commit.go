@@ -4,10 +4,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/posnet/posnet/node/blockmeta"
-	"github.com/posnet/posnet/node/failpoint"
-	"github.com/posnet/posnet/node/internal/blockstats"
-	"github.com/posnet/posnet/node/internal/eventlog"
+	"github.com/posnet/posnet/internal/basics/failpoint"
+	"github.com/posnet/posnet/node/chain/blockmeta"
+	"github.com/posnet/posnet/node/chain/eventlog"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/node/validation"
@@ -19,7 +18,7 @@ func (c *Chain) Advance(b DecidedBlock) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	h := &b.Block.Header
-	records := blockstats.Records(b.Block)
+	records := types.VisibleRecords(b.Block)
 	meta := blockmeta.BlockMeta{
 		Seed: c.next.Seed, Participants: blockmeta.ParticipantsHash(c.next.Draw.Participants()), Round: h.Round,
 		Winner: h.Winner, Proposer: h.Proposer, Hash: h.Hash(), Time: h.Time, Records: records,

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/posnet/posnet/node/blockmeta"
-	"github.com/posnet/posnet/node/internal/equivocation"
+	"github.com/posnet/posnet/node/chain/blockmeta"
+	"github.com/posnet/posnet/node/chain/equivocation"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
 )

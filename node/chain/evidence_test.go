@@ -3,7 +3,7 @@ package chain
 import (
 	"testing"
 
-	"github.com/posnet/posnet/node/internal/equivocation"
+	"github.com/posnet/posnet/node/chain/equivocation"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
 )

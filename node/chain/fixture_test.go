@@ -3,10 +3,10 @@ package chain
 import (
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/testchain"
 )
 
 // reopen opens the chain of a store as after a restart.

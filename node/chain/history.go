@@ -5,11 +5,10 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/posnet/posnet/node/blockmeta"
-	"github.com/posnet/posnet/node/errdefs"
-	"github.com/posnet/posnet/node/internal/eventlog"
-	"github.com/posnet/posnet/node/internal/pruned"
+	"github.com/posnet/posnet/node/chain/blockmeta"
+	"github.com/posnet/posnet/node/chain/eventlog"
 	"github.com/posnet/posnet/node/lottery"
+	"github.com/posnet/posnet/node/rpc/errdefs"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
 )
@@ -34,7 +33,7 @@ func (h History) Block(height uint64) (*types.Block, *types.Certificate, error) 
 	earliest = max(earliest, h.EarliestHeight()) // it can have moved either way
 
 	if errors.Is(err, store.ErrNotFound) && height > 0 && height < earliest {
-		return nil, nil, pruned.Block(height, earliest)
+		return nil, nil, errdefs.PrunedBlock(height, earliest)
 	}
 	if errors.Is(err, store.ErrNotFound) {
 		return nil, nil, errdefs.NotFound.Errorf("there is no block %d: the newest is %d", height, h.LatestHeight())
@@ -69,7 +68,7 @@ func (h History) Header(height uint64) (*types.Header, error) {
 
 	isBelowBackfilled, _ := h.isBackfilled(height + 1) // no header is kept below those blocks
 	if earliest := h.EarliestHeight(); isBelowBackfilled || height+1 < earliest {
-		return nil, pruned.Block(height, earliest)
+		return nil, errdefs.PrunedBlock(height, earliest)
 	}
 	return nil, err
 }

@@ -4,9 +4,9 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/posnet/posnet/node/blockmeta"
+	"github.com/posnet/posnet/node/chain/blockmeta"
+	"github.com/posnet/posnet/node/chain/eventlog"
 	"github.com/posnet/posnet/node/genesis"
-	"github.com/posnet/posnet/node/internal/eventlog"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"

@@ -4,8 +4,8 @@ import (
 	"math"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/store"
-	"github.com/posnet/posnet/test/testchain"
 )
 
 func TestPrune(t *testing.T) {

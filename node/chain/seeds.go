@@ -5,11 +5,10 @@ import (
 	"encoding/binary"
 	"sort"
 
-	"github.com/posnet/posnet/node/blockmeta"
-	"github.com/posnet/posnet/node/errdefs"
-	"github.com/posnet/posnet/node/internal/pruned"
+	"github.com/posnet/posnet/node/chain/blockmeta"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/lottery"
+	"github.com/posnet/posnet/node/rpc/errdefs"
 )
 
 // Each executed block has its seed. Backfill verifies a seed by that of the next height, so the blocks with seeds are
@@ -24,7 +23,7 @@ func (h History) Seed(height uint64) (lottery.Seed, error) {
 func (h History) seededMeta(height uint64) (blockmeta.BlockMeta, error) {
 	meta, isBackfilled, err := h.readMeta(height)
 	if isBackfilled && !meta.HasSeed() {
-		return meta, pruned.Draw(height)
+		return meta, errdefs.PrunedDraw(height)
 	}
 	return meta, err
 }

@@ -13,8 +13,8 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/posnet/posnet/internal/basics/jsonfile"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/node/types/jsonfile"
 )
 
 // maxFileBytes limits the size of configuration files. A hundred peers take 20 kB.

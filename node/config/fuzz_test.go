@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"testing"
 
-	"github.com/posnet/posnet/test/fuzzcheck"
+	"github.com/posnet/posnet/internal/testkits/fuzzcheck"
 )
 
 // FuzzConfig parses arbitrary text as a configuration. Accepted input must survive a round trip.

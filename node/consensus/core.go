@@ -3,7 +3,6 @@ package consensus
 import (
 	"time"
 
-	"github.com/posnet/posnet/node/internal/transition"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -20,8 +19,8 @@ type Core struct {
 	timers [NumTimerKinds]Timer // pending timer of each kind, or the zero value
 
 	heightState
-	actions     []Action                // result of the current Step
-	transitions []transition.Transition // of the current Step
+	actions     []Action     // result of the current Step
+	transitions []Transition // of the current Step
 }
 
 // heightState is the state that is reset at each height. Rounds are int64 because types.NoRound
@@ -120,10 +119,10 @@ func (c *Core) advance() {
 
 func (c *Core) emit(a Action) { c.actions = append(c.actions, a) }
 
-func (c *Core) note(t transition.Transition) { c.transitions = append(c.transitions, t) }
+func (c *Core) note(t Transition) { c.transitions = append(c.transitions, t) }
 
 // Transitions returns what the core did in the last Step, and why. The result is valid until the next Step.
-func (c *Core) Transitions() []transition.Transition { return c.transitions }
+func (c *Core) Transitions() []Transition { return c.transitions }
 
 // heightInProgress reports whether the height has started and is not decided.
 func (c *Core) heightInProgress() bool {

@@ -6,7 +6,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/posnet/posnet/test/fuzzcheck"
+	"github.com/posnet/posnet/internal/testkits/fuzzcheck"
 )
 
 // FuzzRoundStatus decodes arbitrary bytes. Accepted input must be the canonical encoding.

@@ -1,9 +1,6 @@
 package consensus
 
-import (
-	"github.com/posnet/posnet/node/internal/transition"
-	"github.com/posnet/posnet/node/types"
-)
+import "github.com/posnet/posnet/node/types"
 
 // onMessage processes a message of the current height, and buffers one of the next height.
 func (c *Core) onMessage(message types.SignedMessage) {
@@ -49,7 +46,7 @@ func (c *Core) noteRound(index int, round int64) {
 func (c *Core) onProposal(sender int, p *types.Proposal) {
 	if !c.acceptable(p) {
 		if c.slotAt(int64(p.Round)).Proposer == p.Validator {
-			c.note(transition.Transition{Kind: transition.ProposalRefused, Round: p.Round, Block: p.Block()})
+			c.note(Transition{Kind: ProposalRefused, Round: p.Round, Block: p.Block()})
 		}
 		return
 	}

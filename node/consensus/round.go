@@ -1,15 +1,12 @@
 package consensus
 
-import (
-	"github.com/posnet/posnet/node/internal/transition"
-	"github.com/posnet/posnet/node/types"
-)
+import "github.com/posnet/posnet/node/types"
 
 // startRound is lines 11 to 21. When all participants had a slot, the schedule is repeated after a
 // delay.
 func (c *Core) startRound(round int64) {
 	c.round, c.buildRequested, c.gossip.progressed = round, false, true
-	c.note(transition.Transition{Kind: transition.RoundStarted, Round: uint32(round), Block: c.lockedBlock, LockedRound: c.lockedRound})
+	c.note(Transition{Kind: RoundStarted, Round: uint32(round), Block: c.lockedBlock, LockedRound: c.lockedRound})
 	c.pruneRounds()
 	if round > 0 && round%int64(c.schedule.Len()) == 0 {
 		c.noteWithholding()
@@ -230,7 +227,7 @@ func (c *Core) tryNextRound() bool {
 func (c *Core) onTimeoutPrecommit(round int64) {
 	if c.heightInProgress() && round == c.round {
 		c.noteTimedOutRound()
-		c.note(transition.Transition{Kind: transition.PrecommitTimedOut, Round: uint32(round)})
+		c.note(Transition{Kind: PrecommitTimedOut, Round: uint32(round)})
 		c.startRound(c.round + 1)
 	}
 }

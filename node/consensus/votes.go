@@ -1,9 +1,6 @@
 package consensus
 
-import (
-	"github.com/posnet/posnet/node/internal/transition"
-	"github.com/posnet/posnet/node/types"
-)
+import "github.com/posnet/posnet/node/types"
 
 // tryPrevote is lines 22 to 33.
 func (c *Core) tryPrevote() bool {
@@ -19,7 +16,7 @@ func (c *Core) tryPrevote() bool {
 	switch {
 	case !ok:
 		return false
-	case cause == transition.ValidBlock:
+	case cause == ValidBlock:
 		c.prevote(r.proposal.Block(), cause)
 	default:
 		c.prevote(types.Hash{}, cause)
@@ -29,24 +26,24 @@ func (c *Core) tryPrevote() bool {
 
 // choosePrevote returns ValidBlock to prevote the proposed block, or the cause of a prevote for nil. ok is false if
 // this is not known yet.
-func (c *Core) choosePrevote(r *round) (cause transition.Cause, ok bool) {
+func (c *Core) choosePrevote(r *round) (cause TransitionCause, ok bool) {
 	p := r.proposal
 	switch {
 	case r.prevotes.quorumFor(types.Hash{}):
-		return transition.NoQuorumLeft, true
+		return NoQuorumLeft, true
 	case p == nil:
 		return c.noProposalExpected(r)
 	case p.ValidRound >= 0 && !c.getOrCreateRound(p.ValidRound).prevotes.quorumFor(p.Block()):
 		c.requestPOL(r)
 		return 0, false // line 28: wait for the prevotes of the valid round
 	case c.lockedRound > p.ValidRound && c.lockedBlock != p.Block():
-		return transition.Locked, true // lines 23 and 29
+		return Locked, true // lines 23 and 29
 	}
 	switch c.checkBlock(c.findBlock(p.Block())) {
 	case valid:
-		return transition.ValidBlock, true
+		return ValidBlock, true
 	case invalid:
-		return transition.InvalidBlock, true
+		return InvalidBlock, true
 	}
 	return 0, false
 }
@@ -61,15 +58,15 @@ func (c *Core) requestPOL(r *round) {
 }
 
 // noProposalExpected reports whether the proposer passed, is disconnected, or is in a later round.
-func (c *Core) noProposalExpected(r *round) (cause transition.Cause, ok bool) {
+func (c *Core) noProposalExpected(r *round) (cause TransitionCause, ok bool) {
 	proposer := c.slotAt(r.number).Proposer
 	i, isValidator := c.validators.Find(proposer)
 	hasLeft := isValidator && c.highestRounds[i] > r.number
 	if hasLeft || r.pass != nil {
-		return transition.Passed, true
+		return Passed, true
 	}
 
-	return transition.Disconnected, proposer != c.self && c.disconnected[proposer]
+	return Disconnected, proposer != c.self && c.disconnected[proposer]
 }
 
 // checkBlock returns the validation status of a block and requests the validation if necessary. b
@@ -96,14 +93,14 @@ func (c *Core) hasPrevoteQuorum(block types.Hash) bool {
 	return false
 }
 
-func (c *Core) prevote(block types.Hash, cause transition.Cause) {
+func (c *Core) prevote(block types.Hash, cause TransitionCause) {
 	c.step, c.gossip.progressed = StepPrevote, true
 	own := &c.currentRound().signed
 	if own.prevote {
 		return
 	}
 
-	c.note(transition.Transition{Kind: transition.Prevoted, Round: uint32(c.round), Block: block, Cause: cause})
+	c.note(Transition{Kind: Prevoted, Round: uint32(c.round), Block: block, Cause: cause})
 	if c.maySign() {
 		own.prevote = true
 		c.emit(Sign{Message: c.newVote(types.Prevote, block)})
@@ -114,7 +111,7 @@ func (c *Core) prevote(block types.Hash, cause transition.Cause) {
 func (c *Core) onTimeoutPropose(round int64) {
 	if c.step == StepPropose && round == c.round {
 		c.noteTimedOutRound()
-		c.prevote(types.Hash{}, transition.Timeout)
+		c.prevote(types.Hash{}, Timeout)
 	}
 }
 
@@ -133,7 +130,7 @@ func (c *Core) tryPrecommit() bool {
 		return true
 	}
 	if r.prevotes.quorumFor(types.Hash{}) || r.prevotes.noQuorumPossible() {
-		c.precommit(types.Hash{}, transition.NoQuorumLeft)
+		c.precommit(types.Hash{}, NoQuorumLeft)
 		return true
 	}
 	if !r.timerStarted[PrevoteTimer] && c.quorumVotedOrLeft(&r.prevotes) {
@@ -153,18 +150,18 @@ func (c *Core) tryLock(hash types.Hash) bool {
 	c.lockedBlock, c.lockedRound = hash, c.round
 	c.lockReturned = false
 	c.validBlock, c.validRound = b, c.round
-	c.precommit(hash, transition.ValidBlock)
+	c.precommit(hash, ValidBlock)
 	return true
 }
 
-func (c *Core) precommit(block types.Hash, cause transition.Cause) {
+func (c *Core) precommit(block types.Hash, cause TransitionCause) {
 	c.step, c.gossip.progressed = StepPrecommit, true
 	own := &c.currentRound().signed
 	if own.precommit {
 		return
 	}
 
-	c.note(transition.Transition{Kind: transition.Precommitted, Round: uint32(c.round), Block: block, Cause: cause})
+	c.note(Transition{Kind: Precommitted, Round: uint32(c.round), Block: block, Cause: cause})
 	if c.maySign() {
 		own.precommit = true
 		c.emit(Sign{Message: c.newVote(types.Precommit, block), Lock: c.buildLock(block)})
@@ -188,7 +185,7 @@ func (c *Core) buildLock(hash types.Hash) *Lock {
 func (c *Core) onTimeoutPrevote(round int64) {
 	if c.step == StepPrevote && round == c.round {
 		c.noteTimedOutRound()
-		c.precommit(types.Hash{}, transition.Timeout)
+		c.precommit(types.Hash{}, Timeout)
 	}
 }
 
@@ -222,10 +219,10 @@ func (c *Core) onVotingAllowed(e VotingAllowed) {
 	case c.step == StepPropose && c.isProposer() && !c.buildRequested:
 		c.propose()
 	case c.step == StepPrevote:
-		c.prevote(types.Hash{}, transition.Suspended)
+		c.prevote(types.Hash{}, Suspended)
 	case c.step == StepPrecommit && c.lockedRound == c.round:
-		c.precommit(c.lockedBlock, transition.ValidBlock)
+		c.precommit(c.lockedBlock, ValidBlock)
 	case c.step == StepPrecommit:
-		c.precommit(types.Hash{}, transition.Suspended)
+		c.precommit(types.Hash{}, Suspended)
 	}
 }

@@ -8,9 +8,9 @@ import (
 
 	"golang.org/x/time/rate"
 
-	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/genesis"
-	"github.com/posnet/posnet/node/quota"
+	"github.com/posnet/posnet/node/internal/quota"
+	"github.com/posnet/posnet/node/rpc/errdefs"
 	"github.com/posnet/posnet/node/types"
 )
 

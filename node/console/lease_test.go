@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/console"
-	"github.com/posnet/posnet/node/errdefs"
+	"github.com/posnet/posnet/node/rpc/errdefs"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )

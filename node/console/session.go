@@ -17,7 +17,7 @@ import (
 
 	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/node/genesis"
-	"github.com/posnet/posnet/node/quota"
+	"github.com/posnet/posnet/node/internal/quota"
 	"github.com/posnet/posnet/node/types"
 )
 

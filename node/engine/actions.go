@@ -4,8 +4,8 @@ import (
 	"errors"
 	"time"
 
+	"github.com/posnet/posnet/internal/basics/failpoint"
 	"github.com/posnet/posnet/node/consensus"
-	"github.com/posnet/posnet/node/failpoint"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/signer"
 	"github.com/posnet/posnet/node/types"

@@ -1,10 +1,10 @@
 package engine
 
 import (
-	"github.com/posnet/posnet/internal/protocol/archive"
-	"github.com/posnet/posnet/node/errdefs"
+	"github.com/posnet/posnet/node/catchup/statesync"
+	"github.com/posnet/posnet/node/health/archive"
+	"github.com/posnet/posnet/node/rpc/errdefs"
 	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/node/statesync"
 )
 
 // checkArchive returns an error while this node is an archive that cannot get its next block.

@@ -5,11 +5,11 @@ import (
 	"context"
 	"strings"
 
+	"github.com/posnet/posnet/node/chain/eventlog"
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/genesis"
-	"github.com/posnet/posnet/node/internal/eventlog"
-	"github.com/posnet/posnet/node/query"
 	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/rpc/query"
 	"github.com/posnet/posnet/node/types"
 )
 

@@ -4,16 +4,16 @@ import (
 	"slices"
 	"time"
 
-	"github.com/posnet/posnet/node/admission"
+	"github.com/posnet/posnet/node/catchup/backfill"
+	"github.com/posnet/posnet/node/catchup/statesync"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/fairness"
-	"github.com/posnet/posnet/node/internal/backfill"
-	"github.com/posnet/posnet/node/internal/health"
-	"github.com/posnet/posnet/node/internal/pruned"
+	"github.com/posnet/posnet/node/chain/fairness"
+	"github.com/posnet/posnet/node/health"
 	"github.com/posnet/posnet/node/p2p"
-	"github.com/posnet/posnet/node/peers"
+	"github.com/posnet/posnet/node/p2p/peers"
+	"github.com/posnet/posnet/node/pool/admission"
+	"github.com/posnet/posnet/node/rpc/errdefs"
 	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/node/statesync"
 )
 
 const (
@@ -124,5 +124,5 @@ func (b *backfiller) remainingBlocks() uint64 {
 
 // WillHave reports whether the node is fetching a block or its draw, or has just got it.
 func (b *Backend) WillHave(height uint64, isDraw bool) bool {
-	return b.engine.backfill.fetcher.WillHave(pruned.Missing{Height: height, IsDraw: isDraw})
+	return b.engine.backfill.fetcher.WillHave(errdefs.Missing{Height: height, IsDraw: isDraw})
 }

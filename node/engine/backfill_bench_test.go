@@ -7,12 +7,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/testchain"
 )
 
 // BenchmarkBackfill lets a node fetch one chain twice: by block sync, and then by backfill. Both nodes have disks, and the

@@ -3,10 +3,10 @@ package engine
 import (
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/p2p"
-	"github.com/posnet/posnet/node/peers"
-	"github.com/posnet/posnet/test/testchain"
+	"github.com/posnet/posnet/node/p2p/peers"
 )
 
 // A peer has two links, so its status can arrive before it counts as connected. At no step in between may a node that has

@@ -10,7 +10,7 @@ import (
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/p2p"
-	"github.com/posnet/posnet/node/peers"
+	"github.com/posnet/posnet/node/p2p/peers"
 	"github.com/posnet/posnet/node/types"
 )
 

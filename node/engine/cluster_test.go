@@ -13,15 +13,15 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/posnet/posnet/internal/basics/clock"
+	"github.com/posnet/posnet/internal/testkits/chaintest"
+	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/clock"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/chaintest"
-	"github.com/posnet/posnet/test/testchain"
 )
 
 // testCluster is several engines in one process. Their links are queues in memory, so that a test

@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/consensus"
-	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/p2p"
+	"github.com/posnet/posnet/node/rpc/errdefs"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
 )

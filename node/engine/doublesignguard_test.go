@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/consensus"
-	"github.com/posnet/posnet/node/internal/peering"
+	"github.com/posnet/posnet/node/engine/peering"
 	"github.com/posnet/posnet/node/p2p"
-	"github.com/posnet/posnet/node/peers"
+	"github.com/posnet/posnet/node/p2p/peers"
 	"github.com/posnet/posnet/node/types"
 )
 

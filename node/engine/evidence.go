@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/posnet/posnet/node/internal/equivocation"
+	"github.com/posnet/posnet/node/chain/equivocation"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )

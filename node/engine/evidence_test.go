@@ -4,9 +4,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/testchain"
 )
 
 // prevote signs a prevote with the key of a script.

@@ -4,10 +4,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/protocol/staking"
 	"github.com/posnet/posnet/node/config"
-	"github.com/posnet/posnet/node/internal/attendance"
-	"github.com/posnet/posnet/node/internal/duties"
+	"github.com/posnet/posnet/node/engine/duties"
+	"github.com/posnet/posnet/node/ledger/staking"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/types"
 )
@@ -72,7 +71,7 @@ func TestGraceExcusesSingleValidators(t *testing.T) {
 		w.waitStatus(3, staking.Jailed)
 		w.expectFullUptime(4)
 
-		advanceTime(attendance.GracePeriod)
+		advanceTime(duties.GracePeriod)
 		w.waitStatus(4, staking.Jailed)
 	})
 }

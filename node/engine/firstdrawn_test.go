@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/posnet/posnet/node/internal/duties"
+	"github.com/posnet/posnet/node/engine/duties"
 	"github.com/posnet/posnet/node/lottery"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/types"

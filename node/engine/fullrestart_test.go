@@ -6,11 +6,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/node/internal/attendance"
+	"github.com/posnet/posnet/internal/testkits/testchain"
+	"github.com/posnet/posnet/node/engine/duties"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/testchain"
 )
 
 func forStakingVersions(t *testing.T, test func(t *testing.T, version uint32)) {
@@ -142,7 +142,7 @@ func testLateValidator(t *testing.T, version uint32, behind []int) {
 
 	head := w.nodes[0].Head()
 	_, stored, err := w.nodes[0].chain.Block(head)
-	if err != nil || !attendance.Lists(stored, w.nodes[3].key()) {
+	if err != nil || !duties.Lists(stored, w.nodes[3].key()) {
 		t.Fatalf("the certificate %+v lacks the late validator: %v", stored, err)
 	}
 	if slices.ContainsFunc(behind, func(i int) bool { return w.nodes[i].Head() == head }) {

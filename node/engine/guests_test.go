@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/testkits/suitetest"
-	"github.com/posnet/posnet/node/blockmeta"
+	"github.com/posnet/posnet/node/chain/blockmeta"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/p2p"

@@ -6,11 +6,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/basics/diskspace"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
-	"github.com/posnet/posnet/node/internal/health"
-	"github.com/posnet/posnet/node/internal/peering"
+	"github.com/posnet/posnet/node/engine/peering"
+	"github.com/posnet/posnet/node/health"
 	"github.com/posnet/posnet/node/store"
+	"github.com/posnet/posnet/node/store/diskspace"
 )
 
 // newClusterWithFullNodes starts a network whose last nodes have no stake.

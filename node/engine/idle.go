@@ -2,7 +2,7 @@ package engine
 
 import "time"
 
-// commitEstimate is when the head was committed. The overview in node/internal/proposer/timing.go explains its use.
+// commitEstimate is when the head was committed. The overview in node/engine/proposer/timing.go explains its use.
 type commitEstimate struct {
 	earliest    time.Time     // the origin of idle
 	uncertainty time.Duration // by how much the commit may have been later

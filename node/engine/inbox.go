@@ -3,14 +3,14 @@ package engine
 import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/consensus"
-	"github.com/posnet/posnet/node/internal/duties"
-	"github.com/posnet/posnet/node/internal/evidence"
-	"github.com/posnet/posnet/node/internal/misbehavior"
-	"github.com/posnet/posnet/node/internal/peering"
-	"github.com/posnet/posnet/node/internal/rounds"
-	"github.com/posnet/posnet/node/internal/voteaudit"
-	"github.com/posnet/posnet/node/internal/voting"
+	"github.com/posnet/posnet/node/engine/duties"
+	"github.com/posnet/posnet/node/engine/evidence"
+	"github.com/posnet/posnet/node/engine/peering"
+	"github.com/posnet/posnet/node/engine/rounds"
+	"github.com/posnet/posnet/node/engine/voteaudit"
+	"github.com/posnet/posnet/node/faults/misbehavior"
 	"github.com/posnet/posnet/node/p2p"
+	"github.com/posnet/posnet/node/signer/rejoin"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -28,7 +28,7 @@ type inbox struct {
 	rounds    *rounds.Recorder
 	voteAudit *voteaudit.Auditor
 	peering   *peering.Exchange
-	voting    *voting.Guard
+	voting    *rejoin.Guard
 
 	enqueueCall func(call func())     // makes a call on the main loop
 	step        func(consensus.Event) // passes an event to the core; only the main loop may call it

@@ -5,12 +5,12 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/internal/testkits/suitetest"
+	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/testchain"
 )
 
 // newDataCluster returns three validators that allow the most data. The first two are a quorum.

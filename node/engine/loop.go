@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/consensus"
+	"github.com/posnet/posnet/node/engine/peering"
 	"github.com/posnet/posnet/node/internal/pacing"
-	"github.com/posnet/posnet/node/internal/peering"
 )
 
 const (

@@ -3,11 +3,11 @@ package engine
 import (
 	"time"
 
+	"github.com/posnet/posnet/node/catchup/statesync"
 	"github.com/posnet/posnet/node/chain"
-	"github.com/posnet/posnet/node/fairness"
-	"github.com/posnet/posnet/node/internal/eventlog"
-	"github.com/posnet/posnet/node/internal/pruning"
-	"github.com/posnet/posnet/node/statesync"
+	"github.com/posnet/posnet/node/chain/eventlog"
+	"github.com/posnet/posnet/node/chain/fairness"
+	"github.com/posnet/posnet/node/chain/pruning"
 )
 
 const (

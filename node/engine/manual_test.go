@@ -5,11 +5,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/protocol/staking"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
+	"github.com/posnet/posnet/internal/testkits/testchain"
+	"github.com/posnet/posnet/node/ledger/staking"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/testchain"
 )
 
 const manual = "manual"

@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/posnet/posnet/node/clock"
+	"github.com/posnet/posnet/internal/basics/clock"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"

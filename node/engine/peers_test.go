@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/node/internal/peering"
+	"github.com/posnet/posnet/node/engine/peering"
 )
 
 // No round waits for a validator that has never been connected.

@@ -1,7 +1,7 @@
 package engine
 
 import (
-	"github.com/posnet/posnet/node/blocksync"
+	"github.com/posnet/posnet/node/catchup/blocksync"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/types"
 )

@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/node/blockmeta"
-	"github.com/posnet/posnet/node/errdefs"
+	"github.com/posnet/posnet/node/chain/blockmeta"
+	"github.com/posnet/posnet/node/rpc/errdefs"
 )
 
 func TestWaitBlock(t *testing.T) {

@@ -6,8 +6,8 @@ import (
 
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/consensus"
+	"github.com/posnet/posnet/node/engine/proposals"
 	"github.com/posnet/posnet/node/genesis"
-	"github.com/posnet/posnet/node/internal/proposals"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/types"
 )

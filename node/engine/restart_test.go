@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/testkits/suitetest"
-	"github.com/posnet/posnet/node/blockmeta"
-	"github.com/posnet/posnet/node/errdefs"
+	"github.com/posnet/posnet/node/chain/blockmeta"
 	"github.com/posnet/posnet/node/p2p"
+	"github.com/posnet/posnet/node/rpc/errdefs"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
 )

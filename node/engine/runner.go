@@ -7,9 +7,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/posnet/posnet/internal/basics/clock"
 	"github.com/posnet/posnet/internal/basics/pause"
-	"github.com/posnet/posnet/node/clock"
-	"github.com/posnet/posnet/node/errdefs"
+	"github.com/posnet/posnet/node/rpc/errdefs"
 )
 
 // runner queues the calls for the main loop, until the engine is closed or fails. It is safe for concurrent use.

@@ -4,11 +4,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/protocol/staking"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/config"
-	"github.com/posnet/posnet/node/internal/attendance"
-	"github.com/posnet/posnet/node/internal/duties"
+	"github.com/posnet/posnet/node/engine/duties"
+	"github.com/posnet/posnet/node/ledger/staking"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/types"
 )
@@ -163,7 +162,7 @@ func TestGraceAfterStartAndHalt(t *testing.T) {
 				w.expectFullUptime(3)
 
 				resumeWithoutTheLast()
-				advanceTime(attendance.GracePeriod)
+				advanceTime(duties.GracePeriod)
 				w.commitBlocks(2*testWindow, 0, 1, 2)
 				w.waitStatus(3, staking.Jailed)
 			})

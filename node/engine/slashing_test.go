@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/protocol/staking"
+	"github.com/posnet/posnet/node/ledger/staking"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/types"
 )

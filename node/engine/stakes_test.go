@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/node/errdefs"
+	"github.com/posnet/posnet/node/rpc/errdefs"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/node/validation"

@@ -6,13 +6,13 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/posnet/posnet/internal/protocol/staking"
+	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/config"
+	"github.com/posnet/posnet/node/engine/duties"
 	"github.com/posnet/posnet/node/genesis"
-	"github.com/posnet/posnet/node/internal/duties"
+	"github.com/posnet/posnet/node/ledger/staking"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/testchain"
 )
 
 var fourEqual = []uint64{1000, 1000, 1000, 1000}

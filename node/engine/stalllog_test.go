@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/testkits/suitetest"
-	"github.com/posnet/posnet/node/admission"
 	"github.com/posnet/posnet/node/config"
+	"github.com/posnet/posnet/node/engine/peering"
 	"github.com/posnet/posnet/node/genesis"
-	"github.com/posnet/posnet/node/internal/peering"
 	"github.com/posnet/posnet/node/p2p"
+	"github.com/posnet/posnet/node/pool/admission"
 	"github.com/posnet/posnet/node/types"
 )
 

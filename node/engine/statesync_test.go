@@ -7,7 +7,7 @@ import (
 
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/p2p"
-	"github.com/posnet/posnet/node/peers"
+	"github.com/posnet/posnet/node/p2p/peers"
 	"github.com/posnet/posnet/node/types"
 )
 

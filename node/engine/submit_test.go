@@ -7,9 +7,9 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
 
-	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/p2p"
-	"github.com/posnet/posnet/node/peers"
+	"github.com/posnet/posnet/node/p2p/peers"
+	"github.com/posnet/posnet/node/rpc/errdefs"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )

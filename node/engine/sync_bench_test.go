@@ -9,11 +9,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/testchain"
 )
 
 // BenchmarkBlockSync measures how fast an empty node with a disk fetches and applies a chain of signed

@@ -9,7 +9,7 @@ import (
 
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/config"
-	"github.com/posnet/posnet/node/internal/proposer"
+	"github.com/posnet/posnet/node/engine/proposer"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"

@@ -5,10 +5,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/basics/clock"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
-	"github.com/posnet/posnet/node/clock"
 	"github.com/posnet/posnet/node/config"
-	"github.com/posnet/posnet/node/internal/proposer"
+	"github.com/posnet/posnet/node/engine/proposer"
 	"github.com/posnet/posnet/node/store"
 )
 

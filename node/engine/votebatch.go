@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/posnet/posnet/node/clock"
+	"github.com/posnet/posnet/internal/basics/clock"
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/internal/pacing"
 	"github.com/posnet/posnet/node/types"

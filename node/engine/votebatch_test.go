@@ -8,7 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/posnet/posnet/node/clock"
+	"github.com/posnet/posnet/internal/basics/clock"
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/types"
 )

@@ -9,10 +9,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/posnet/posnet/internal/protocol/faultfile"
+	"github.com/posnet/posnet/internal/basics/jsonfile"
+	"github.com/posnet/posnet/node/config/faultfile"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/node/types/jsonfile"
 )
 
 // checkInterval is how often a node reads the fault file while it has faults or is in use. It is shorter than

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/fuzzcheck"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/fuzzcheck"
 )
 
 const uuid = "bc70b89d-4521-454c-bebc-6c2456074bf2"

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/posnet/posnet/internal/basics/jsonfile"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/node/types/jsonfile"
 )
 
 // Origin identifies the state of another network.

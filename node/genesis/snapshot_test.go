@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/fuzzcheck"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/fuzzcheck"
 )
 
 func exampleSnapshot(t testing.TB) *Snapshot {

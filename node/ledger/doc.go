@@ -27,7 +27,7 @@
 // blocks whose header time is in the same second, up to the last one.
 //
 // A network with staking also has "v" 0[1], the validators of the last block, and the entries of
-// internal/protocol/staking/README.md, whose keys start with "s".
+// node/ledger/staking/README.md, whose keys start with "s".
 //
 // # Protocol versions
 //

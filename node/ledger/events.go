@@ -2,7 +2,7 @@ package ledger
 
 import (
 	"github.com/posnet/posnet/internal/basics/quorum"
-	"github.com/posnet/posnet/internal/protocol/staking"
+	"github.com/posnet/posnet/node/ledger/staking"
 	"github.com/posnet/posnet/node/types"
 )
 

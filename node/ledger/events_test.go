@@ -5,12 +5,12 @@ import (
 	"maps"
 	"testing"
 
-	"github.com/posnet/posnet/internal/protocol/staking"
+	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/ledger"
+	"github.com/posnet/posnet/node/ledger/staking"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/node/validation"
-	"github.com/posnet/posnet/test/testchain"
 )
 
 // eventModel is what a client knows from the genesis, the transfers, the events and the rewards.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/fuzzcheck"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/fuzzcheck"
 )
 
 // FuzzLoad changes one entry of a stored state. Load must reject it, or return a state with

@@ -6,12 +6,12 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/posnet/posnet/internal/protocol/staking"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
+	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/ledger"
+	"github.com/posnet/posnet/node/ledger/staking"
 	"github.com/posnet/posnet/node/lottery"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/testchain"
 )
 
 var (

@@ -8,13 +8,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/protocol/staking"
+	"github.com/posnet/posnet/internal/testkits/fuzzcheck"
+	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/ledger"
+	"github.com/posnet/posnet/node/ledger/staking"
 	"github.com/posnet/posnet/node/lottery"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/fuzzcheck"
-	"github.com/posnet/posnet/test/testchain"
 )
 
 func stakingChain(height uint64) *testchain.Chain {

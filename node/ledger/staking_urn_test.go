@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/internal/testkits/suitetest"
+	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/testchain"
 )
 
 var urnRuns = flag.Int("urn.runs", 0, "chains per case of TestPolyaUrn; 20000 give a standard error of 1%")

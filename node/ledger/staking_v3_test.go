@@ -5,11 +5,11 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/internal/protocol/staking"
+	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/ledger"
+	"github.com/posnet/posnet/node/ledger/staking"
 	"github.com/posnet/posnet/node/lottery"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/testchain"
 )
 
 func version3Chain(height uint64) *testchain.Chain {

@@ -9,8 +9,8 @@ import (
 	"github.com/RaduBerinde/btreemap"
 
 	"github.com/posnet/posnet/internal/basics/quorum"
-	"github.com/posnet/posnet/internal/protocol/staking"
 	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/ledger/staking"
 	"github.com/posnet/posnet/node/lottery"
 	"github.com/posnet/posnet/node/types"
 )

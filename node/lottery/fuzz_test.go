@@ -3,8 +3,8 @@ package lottery
 import (
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/fuzzcheck"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/fuzzcheck"
 )
 
 // FuzzProof verifies arbitrary proofs. A valid proof must have the one output determined by key and

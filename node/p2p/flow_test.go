@@ -9,7 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/posnet/posnet/test/fuzzcheck"
+	"github.com/posnet/posnet/internal/testkits/fuzzcheck"
 )
 
 // TestLargestMessages: messages of the maximum size of each kind arrive intact in both directions.

@@ -16,9 +16,9 @@ import (
 	"github.com/gorilla/websocket"
 	"pgregory.net/rapid"
 
+	"github.com/posnet/posnet/internal/testkits/fuzzcheck"
 	"github.com/posnet/posnet/internal/testkits/virtualtest"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/fuzzcheck"
 )
 
 // TestKinds: the limit of each kind allows its largest message, and the message fits into the

@@ -15,7 +15,7 @@ import (
 
 	"github.com/posnet/posnet/internal/basics/oserror"
 	"github.com/posnet/posnet/internal/basics/serverlog"
-	"github.com/posnet/posnet/node/quota"
+	"github.com/posnet/posnet/node/internal/quota"
 )
 
 func listenTCP(address string) (net.Listener, error) {

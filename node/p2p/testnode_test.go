@@ -14,10 +14,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"go.uber.org/goleak"
 
+	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/freeport"
 	"github.com/posnet/posnet/internal/testkits/virtualtest"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/freeport"
 )
 
 func TestMain(m *testing.M) {

@@ -13,8 +13,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/ledger"
+	"github.com/posnet/posnet/node/rpc/errdefs"
 	"github.com/posnet/posnet/node/types"
 )
 

@@ -8,10 +8,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/posnet/posnet/internal/protocol/operations"
+	"github.com/posnet/posnet/internal/basics/jsonscan"
 	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/rpc/operations"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/node/types/jsonscan"
 )
 
 // arguments reads the arguments of a request and keeps the first error.

@@ -3,8 +3,7 @@ package rpc
 import (
 	"fmt"
 
-	"github.com/posnet/posnet/node/errdefs"
-	"github.com/posnet/posnet/node/internal/pruned"
+	"github.com/posnet/posnet/node/rpc/errdefs"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -14,7 +13,7 @@ import (
 // A search by id or hash keeps its 404: the node cannot know whether an older block has the match. Clients also rely on
 // that status to send a record again.
 func (s *Server) explainBackfill(err error) error {
-	missing, isMissing := pruned.Find(err)
+	missing, isMissing := errdefs.FindMissing(err)
 	if !isMissing || !s.backend.WillHave(missing.Height, missing.IsDraw) {
 		return err
 	}

@@ -15,8 +15,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/posnet/posnet/internal/basics/printable"
-	"github.com/posnet/posnet/node/quota"
-	"github.com/posnet/posnet/node/rpc/corkconn"
+	"github.com/posnet/posnet/node/internal/quota"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -26,7 +25,7 @@ import (
 type conn struct {
 	caller
 	ws       *websocket.Conn
-	corkConn *corkconn.Conn // under ws
+	corkConn *corkConn // under ws
 	cancel   context.CancelCauseFunc
 
 	share       *quota.Share        // of the server's websockets
@@ -65,7 +64,7 @@ type closeError struct {
 
 func (e *closeError) Error() string { return e.reason }
 
-func newConn(ctx context.Context, cancel context.CancelCauseFunc, s *Server, ws *websocket.Conn, under *corkconn.Conn, share *quota.Share) *conn {
+func newConn(ctx context.Context, cancel context.CancelCauseFunc, s *Server, ws *websocket.Conn, under *corkConn, share *quota.Share) *conn {
 	size := int64(s.options.MaxInFlightRequests)
 	c := &conn{
 		caller: caller{server: s, ctx: ctx, address: ws.RemoteAddr().String()},

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc"
+	"github.com/posnet/posnet/node/rpc/errdefs"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )

@@ -11,11 +11,11 @@ import (
 
 	"github.com/gorilla/websocket"
 
-	"github.com/posnet/posnet/node/errdefs"
+	"github.com/posnet/posnet/internal/testkits/fuzzcheck"
 	"github.com/posnet/posnet/node/rpc"
+	"github.com/posnet/posnet/node/rpc/errdefs"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/fuzzcheck"
 )
 
 // sampleRequests contains every operation with all its arguments, and some invalid requests.

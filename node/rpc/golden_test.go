@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/rpc"
+	"github.com/posnet/posnet/node/rpc/errdefs"
 	"github.com/posnet/posnet/node/types"
 )
 

@@ -12,9 +12,9 @@ import (
 
 	"github.com/posnet/posnet/internal/testkits/virtualtest"
 	"github.com/posnet/posnet/node/console"
-	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc"
+	"github.com/posnet/posnet/node/rpc/errdefs"
 	"github.com/posnet/posnet/node/types"
 )
 

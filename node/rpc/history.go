@@ -3,8 +3,7 @@ package rpc
 import (
 	"context"
 
-	"github.com/posnet/posnet/node/errdefs"
-	"github.com/posnet/posnet/node/internal/pruned"
+	"github.com/posnet/posnet/node/rpc/errdefs"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -131,7 +130,7 @@ func (q *query) nonEmptyWinners(height uint64, limit int) ([]message.Winner, err
 
 func checkNotPruned(backend Backend, height uint64) error {
 	if earliest := backend.EarliestHeight(); height < earliest {
-		return pruned.Block(height, earliest)
+		return errdefs.PrunedBlock(height, earliest)
 	}
 
 	return nil

@@ -14,7 +14,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/posnet/posnet/internal/basics/printable"
-	"github.com/posnet/posnet/node/quota"
+	"github.com/posnet/posnet/node/internal/quota"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/web"
 )

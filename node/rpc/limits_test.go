@@ -16,8 +16,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/posnet/posnet/internal/testkits/virtualtest"
-	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/rpc"
+	"github.com/posnet/posnet/node/rpc/errdefs"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )

@@ -10,9 +10,9 @@ import (
 	"time"
 	"unicode"
 
+	"github.com/posnet/posnet/internal/testkits/inprocess"
 	"github.com/posnet/posnet/internal/testkits/virtualtest"
 	"github.com/posnet/posnet/node/rpc"
-	"github.com/posnet/posnet/test/inprocess"
 )
 
 const rejectedMessage = "request rejected"

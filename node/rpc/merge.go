@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/posnet/posnet/internal/basics/jsonscan"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/node/types/jsonscan"
 )
 
 type merge struct {

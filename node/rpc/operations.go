@@ -3,8 +3,8 @@ package rpc
 import (
 	"time"
 
-	"github.com/posnet/posnet/internal/protocol/operations"
 	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/rpc/operations"
 	"github.com/posnet/posnet/node/types"
 )
 

@@ -29,7 +29,7 @@ type Options struct {
 	// addresses and localhost: see docs/api.md.
 	AllowedHosts []string
 	// IsLoopback states that the server is configured for a loopback address. It then serves only the
-	// names of allowedhosts.Admits, also to requests without an origin.
+	// names of config.LoopbackAdmits, also to requests without an origin.
 	IsLoopback bool
 	// ServiceName is the name of the node's Service in a cluster, without a domain. A request to that
 	// name may have the same name as its origin. Outside a cluster, leave it empty.

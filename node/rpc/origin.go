@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/posnet/posnet/internal/protocol/allowedhosts"
+	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -23,9 +23,9 @@ var serviceDomains = []string{".svc", ".svc.cluster.local", ".svc.cluster.local.
 // origin at all. Only a node on loopback can refuse those: programs reach any other node by names that it does not know.
 func (s *Server) checkOrigin(r *http.Request) *message.Error {
 	host := (&url.URL{Host: r.Host}).Hostname()
-	isKnownName := allowedhosts.Admits(r.Host, s.options.AllowedHosts) || s.isServiceName(host)
+	isKnownName := config.LoopbackAdmits(r.Host, s.options.AllowedHosts) || s.isServiceName(host)
 	if s.options.IsLoopback && !isKnownName {
-		return message.Errorf(message.StatusForbidden, "%s", allowedhosts.Refusal(r.Host))
+		return message.Errorf(message.StatusForbidden, "%s", config.LoopbackRefusal(r.Host))
 	}
 
 	origin := r.Header.Get("Origin")

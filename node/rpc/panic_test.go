@@ -9,12 +9,12 @@ import (
 	"testing"
 	"testing/synctest"
 
+	"github.com/posnet/posnet/internal/testkits/inprocess"
 	"github.com/posnet/posnet/internal/testkits/virtualtest"
 	"github.com/posnet/posnet/node/console"
 	"github.com/posnet/posnet/node/rpc"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/inprocess"
 )
 
 const panickingRequest = `{"op":"genesis"}`

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/testkits/fuzzcheck"
 	"github.com/posnet/posnet/node/rpc"
-	"github.com/posnet/posnet/test/fuzzcheck"
 )
 
 // FuzzPort writes arbitrary bytes to the port of the API. The response must be small, and the

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/node/rpc"
-	"github.com/posnet/posnet/test/await"
 )
 
 func post(t *testing.T, url, body string, header http.Header) (*http.Response, string) {

@@ -3,7 +3,7 @@ package rpc
 import (
 	"fmt"
 
-	"github.com/posnet/posnet/node/errdefs"
+	"github.com/posnet/posnet/node/rpc/errdefs"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 

@@ -12,9 +12,9 @@ import (
 
 	"github.com/gorilla/websocket"
 
+	"github.com/posnet/posnet/internal/basics/jsonscan"
 	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/node/types/jsonscan"
 )
 
 // request is a parsed request. It refers to the bytes of the frame.

@@ -8,9 +8,9 @@ import (
 	"testing"
 	"unicode/utf8"
 
+	"github.com/posnet/posnet/internal/basics/jsonscan"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/node/types/jsonscan"
 )
 
 // parseFrame parses a request and the records of a merge.

@@ -11,12 +11,11 @@ import (
 
 	"github.com/gorilla/websocket"
 
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/virtualtest"
-	"github.com/posnet/posnet/node/internal/fairqueue"
-	"github.com/posnet/posnet/node/quota"
+	"github.com/posnet/posnet/node/internal/quota"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/await"
 )
 
 // poolBackend is a node that implements only the operations of the pool.
@@ -75,7 +74,7 @@ func TestResourceLimits(t *testing.T) {
 		}
 		const short, list = `{"op":"pool","args":{"limit":1}}`, `{"op":"pool"}`
 		large := strings.Repeat(" ", 2*maxSmallFrameBytes) + `{"op":"merge","args":{"pool":[]}}`
-		slots := func(of *fairqueue.Semaphore, n int64) func() func() {
+		slots := func(of *quota.Semaphore, n int64) func() func() {
 			return func() func() {
 				noWait, cancel := context.WithCancel(t.Context())
 				cancel()

@@ -1,7 +1,7 @@
 package rpc
 
 import (
-	"github.com/posnet/posnet/node/internal/pruned"
+	"github.com/posnet/posnet/node/rpc/errdefs"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -33,7 +33,7 @@ func runStakes(q *query) (any, error) {
 
 	from = max(from, int64(backend.FirstStakeHeight()))
 	if from > to {
-		return nil, pruned.Block(uint64(to), uint64(from))
+		return nil, errdefs.PrunedBlock(uint64(to), uint64(from))
 	}
 
 	var out message.Stakes

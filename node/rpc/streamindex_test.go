@@ -7,7 +7,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/posnet/posnet/node/internal/index"
+	"github.com/posnet/posnet/node/chain/index"
 	"github.com/posnet/posnet/node/rpc"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"

@@ -8,9 +8,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/node/rpc"
 	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/test/await"
 )
 
 func (s testClient) event() message.Event {

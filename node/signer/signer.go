@@ -23,8 +23,8 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/posnet/posnet/internal/basics/failpoint"
 	"github.com/posnet/posnet/node/consensus"
-	"github.com/posnet/posnet/node/failpoint"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
 )

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/posnet/posnet/node/errdefs"
+	"github.com/posnet/posnet/node/rpc/errdefs"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )

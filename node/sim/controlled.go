@@ -8,8 +8,8 @@ import (
 
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/engine"
-	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/rpc/errdefs"
 	"github.com/posnet/posnet/node/types"
 )
 

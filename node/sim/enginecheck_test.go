@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/posnet/posnet/node/blockmeta"
+	"github.com/posnet/posnet/node/chain/blockmeta"
 	"github.com/posnet/posnet/node/types"
 )
 

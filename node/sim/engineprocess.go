@@ -8,9 +8,9 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/posnet/posnet/node/clock"
+	"github.com/posnet/posnet/internal/basics/clock"
 	"github.com/posnet/posnet/node/engine"
-	"github.com/posnet/posnet/node/internal/misbehavior"
+	"github.com/posnet/posnet/node/faults/misbehavior"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"

@@ -5,7 +5,7 @@ import (
 
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/p2p"
-	"github.com/posnet/posnet/node/peers"
+	"github.com/posnet/posnet/node/p2p/peers"
 	"github.com/posnet/posnet/node/types"
 )
 

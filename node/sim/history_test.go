@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/testkits/suitetest"
-	"github.com/posnet/posnet/node/internal/blockwire"
-	"github.com/posnet/posnet/node/internal/piecewire"
+	"github.com/posnet/posnet/node/catchup/blocksync"
+	"github.com/posnet/posnet/node/catchup/statesync"
 	"github.com/posnet/posnet/node/p2p"
 )
 
@@ -101,8 +101,8 @@ type historyForger struct{ honest }
 
 func (historyForger) handleSend(n *node, to int, message any) bool {
 	m := newRawMessage(message)
-	piece, seeds, _ := piecewire.Decode(m.bytes)
-	if hasSeeds := m.kind == p2p.KindSnapshotResponse && piece.Kind == piecewire.KindSeeds && len(seeds) > 0; hasSeeds {
+	piece, seeds, _ := statesync.DecodePiece(m.bytes)
+	if hasSeeds := m.kind == p2p.KindSnapshotResponse && piece.Kind == statesync.KindSeeds && len(seeds) > 0; hasSeeds {
 		seeds = bytes.Clone(seeds)
 		seeds[n.w.rng.IntN(len(seeds))] ^= 1
 		n.transmit(to, rawMessage{m.kind, piece.Encode(seeds)})
@@ -111,7 +111,7 @@ func (historyForger) handleSend(n *node, to int, message any) bool {
 	if m.kind != p2p.KindBlocksResponse {
 		return false
 	}
-	blocks, _ := blockwire.DecodeResponse(bytes.Clone(m.bytes))
+	blocks, _ := blocksync.DecodeResponse(bytes.Clone(m.bytes))
 	if len(blocks) == 0 {
 		return false
 	}
@@ -131,6 +131,6 @@ func (historyForger) handleSend(n *node, to int, message any) bool {
 		blocks = blocks[:i]
 	}
 
-	n.transmit(to, rawMessage{m.kind, blockwire.EncodeResponse(blocks)})
+	n.transmit(to, rawMessage{m.kind, blocksync.EncodeResponse(blocks)})
 	return true
 }

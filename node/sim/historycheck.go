@@ -5,8 +5,8 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/posnet/posnet/node/errdefs"
 	"github.com/posnet/posnet/node/lottery"
+	"github.com/posnet/posnet/node/rpc/errdefs"
 	"github.com/posnet/posnet/node/types"
 )
 

@@ -38,7 +38,7 @@ var livenessMutations = map[string]livenessMutation{
 	"jail_needs_no_accusers":       {protocol: 2, want: "outsiders have jailed", firstSeed: 291},
 	"grace_decides_which_blocks_count": {
 		protocol:  2,
-		edit:      sourceEdit{"../internal/duties/waitingpolicy.go", "p.attendance.EndGrace(b.Header.Time.Std())", ""},
+		edit:      sourceEdit{"../engine/duties/waitingpolicy.go", "p.attendance.EndGrace(b.Header.Time.Std())", ""},
 		want:      "the blocks of outsiders count for the uptime",
 		firstSeed: 8,
 	},
@@ -48,7 +48,7 @@ var livenessMutations = map[string]livenessMutation{
 	},
 	"wiped_validators_are_witnesses": {
 		grows:     true,
-		edit:      sourceEdit{"../internal/rejoin/rule.go", "; len(awaited) > 0 &&", "; false &&"},
+		edit:      sourceEdit{"../signer/rejoin/rule.go", "; len(awaited) > 0 &&", "; false &&"},
 		want:      "a chain that is left behind",
 		firstSeed: 7,
 	},

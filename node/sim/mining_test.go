@@ -10,9 +10,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/protocol/staking"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/ledger/staking"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )

@@ -1,9 +1,9 @@
 package sim
 
 import (
-	"github.com/posnet/posnet/node/errdefs"
-	"github.com/posnet/posnet/node/internal/misbehavior"
+	"github.com/posnet/posnet/node/faults/misbehavior"
 	"github.com/posnet/posnet/node/p2p"
+	"github.com/posnet/posnet/node/rpc/errdefs"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/signer"
 	"github.com/posnet/posnet/node/types"

@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/node/errdefs"
-	"github.com/posnet/posnet/node/internal/equivocation"
+	"github.com/posnet/posnet/node/chain/equivocation"
+	"github.com/posnet/posnet/node/rpc/errdefs"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )

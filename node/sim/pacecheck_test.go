@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/posnet/posnet/node/internal/duties"
+	"github.com/posnet/posnet/node/engine/duties"
 	"github.com/posnet/posnet/node/types"
 )
 

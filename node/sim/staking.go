@@ -1,7 +1,7 @@
 package sim
 
 import (
-	"github.com/posnet/posnet/internal/protocol/staking"
+	"github.com/posnet/posnet/node/ledger/staking"
 	"github.com/posnet/posnet/node/types"
 )
 

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/posnet/posnet/internal/protocol/staking"
-	"github.com/posnet/posnet/node/internal/equivocation"
+	"github.com/posnet/posnet/node/chain/equivocation"
+	"github.com/posnet/posnet/node/ledger/staking"
 	"github.com/posnet/posnet/node/types"
 )
 

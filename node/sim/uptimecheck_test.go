@@ -3,7 +3,7 @@ package sim
 import (
 	"slices"
 
-	"github.com/posnet/posnet/internal/protocol/staking"
+	"github.com/posnet/posnet/node/ledger/staking"
 	"github.com/posnet/posnet/node/types"
 )
 

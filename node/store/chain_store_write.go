@@ -9,7 +9,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 
-	"github.com/posnet/posnet/node/failpoint"
+	"github.com/posnet/posnet/internal/basics/failpoint"
 )
 
 // write applies the changes that fill adds to a batch. The caller holds writeMu.

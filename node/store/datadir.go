@@ -15,7 +15,7 @@ import (
 
 	"github.com/posnet/posnet/internal/basics/atomicfile"
 	"github.com/posnet/posnet/internal/basics/clutter"
-	"github.com/posnet/posnet/node/failpoint"
+	"github.com/posnet/posnet/internal/basics/failpoint"
 )
 
 // Files in a data directory.

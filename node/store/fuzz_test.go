@@ -11,8 +11,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/posnet/posnet/internal/testkits/fuzzcheck"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/fuzzcheck"
 )
 
 // FuzzIdentity opens a directory with an arbitrary identity file. It must be rejected without

@@ -17,8 +17,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/bloom"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/posnet/posnet/internal/basics/diskspace"
 	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/node/store/diskspace"
 )
 
 // Pebble gets little memory, because a node needs only 100 MiB in total.

@@ -12,7 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/posnet/posnet/internal/basics/atomicfile"
-	"github.com/posnet/posnet/internal/basics/diskspace"
+	"github.com/posnet/posnet/node/store/diskspace"
 )
 
 // pebbleFS is the file system of a database. A failed write halts the database before Pebble sees the

@@ -4,7 +4,7 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/posnet/posnet/internal/basics/diskspace"
+	"github.com/posnet/posnet/node/store/diskspace"
 )
 
 // recoveryBytes is the space that suffices to flush the logs when a database is opened.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/posnet/posnet/internal/basics/diskspace"
+	"github.com/posnet/posnet/node/store/diskspace"
 )
 
 func TestLacksSpaceForRecovery(t *testing.T) {

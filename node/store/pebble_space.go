@@ -8,7 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/posnet/posnet/internal/basics/diskspace"
+	"github.com/posnet/posnet/node/store/diskspace"
 )
 
 const (

@@ -13,7 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/posnet/posnet/internal/basics/atomicfile"
-	"github.com/posnet/posnet/node/failpoint"
+	"github.com/posnet/posnet/internal/basics/failpoint"
 	"github.com/posnet/posnet/node/types"
 )
 

@@ -7,7 +7,7 @@ package store
 import (
 	"errors"
 
-	"github.com/posnet/posnet/internal/basics/diskspace"
+	"github.com/posnet/posnet/node/store/diskspace"
 	"github.com/posnet/posnet/node/types"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/posnet/posnet/test/fuzzcheck"
+	"github.com/posnet/posnet/internal/testkits/fuzzcheck"
 )
 
 // fuzzDecoder checks that a decoder never panics, allocates in proportion to its input,

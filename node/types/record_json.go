@@ -10,7 +10,7 @@ import (
 	"fmt"
 	"strconv"
 
-	"github.com/posnet/posnet/node/types/jsonscan"
+	"github.com/posnet/posnet/internal/basics/jsonscan"
 )
 
 // UnmarshalJSON parses a record sent by a client. It rejects unknown, missing, duplicate

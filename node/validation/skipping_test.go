@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
+	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/node/validation"
-	"github.com/posnet/posnet/test/testchain"
 )
 
 func TestTrackerSkipsChanges(t *testing.T) {

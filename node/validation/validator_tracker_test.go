@@ -4,9 +4,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/node/validation"
-	"github.com/posnet/posnet/test/testchain"
 )
 
 // validatorSetChange is a block after which the validators change, with the next set.

@@ -4,8 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/testchain"
 )
 
 // A verified certificate vouches for exactly its own signatures.

@@ -23,7 +23,7 @@ var animals = sync.OnceValue(func() []string {
 })
 
 // GuestName returns the name that the English page gives to a guest, such as "Otter 42". prefix is the first four
-// bytes of the guest's session key, big-endian. A test in devnet/screen compares this rule with that of names.js.
+// bytes of the guest's session key, big-endian. A test in internal/localnet/screen compares this rule with that of names.js.
 func GuestName(prefix uint32) string {
 	list := animals()
 	first, second := int(prefix>>16), int(prefix&0xffff)

@@ -18,10 +18,10 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/processes"
+	"github.com/posnet/posnet/internal/testkits/rawsocket"
 	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/processes"
-	"github.com/posnet/posnet/test/rawsocket"
 )
 
 const mintRequest = `{"op":"merge","args":{"pool":[{"sender":"00000000-0000-0000-0000-000000000000","receiver":"bc70b89d-4521-454c-bebc-6c2456074bf2","amount":10000}]}}`

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/processes"
+	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/processes"
 )
 
 // testConsoleInput types invalid input. The console repeats the question, and no guest enters the

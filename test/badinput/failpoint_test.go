@@ -5,7 +5,7 @@ import (
 	"os"
 	"testing"
 
-	"github.com/posnet/posnet/node/failpoint"
+	"github.com/posnet/posnet/internal/basics/failpoint"
 )
 
 // Released programs contain no failpoints.

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/processes"
+	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/processes"
 )
 
 // nodeCopy is a copy of a node's files, which a test can damage.

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/test/freeport"
+	"github.com/posnet/posnet/internal/testkits/freeport"
 )
 
 // TestContact checks which ways to reach a node count as having met a fault.

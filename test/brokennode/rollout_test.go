@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/programtest"
-	"github.com/posnet/posnet/test/await"
 )
 
 // rolloutManifest takes the builder rule. A rollout begins with dave, who has the least stake.

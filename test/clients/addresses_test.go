@@ -9,8 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/inprocess"
+	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/inprocess"
 )
 
 func formsOfAddress(f *fixture) {

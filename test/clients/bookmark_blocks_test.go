@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"github.com/posnet/posnet/test/inprocess"
+	"github.com/posnet/posnet/internal/testkits/inprocess"
 )
 
 const blockIsGone = "is no longer in the chain"

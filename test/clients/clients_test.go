@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/testkits/inprocess"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
-	"github.com/posnet/posnet/test/inprocess"
 )
 
 // differences has the reason why a situation does not apply to a client, by the name of the client.

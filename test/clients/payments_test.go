@@ -5,7 +5,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/posnet/posnet/test/inprocess"
+	"github.com/posnet/posnet/internal/testkits/inprocess"
 )
 
 // losingGateway closes the connection instead of confirming a record, once after each call of loseNext.

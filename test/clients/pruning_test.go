@@ -8,9 +8,9 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/posnettest"
-	"github.com/posnet/posnet/test/await"
 )
 
 const shortHistory = `

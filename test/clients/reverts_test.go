@@ -7,9 +7,9 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/inprocess"
 	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/posnettest"
-	"github.com/posnet/posnet/test/inprocess"
 )
 
 // startRevertible returns a network of posnet up with a builder rule.

@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/testkits/floatcheck"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/floatcheck"
 )
 
 // committedRecord returns the record of a result, as the first node has stored it.

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/posnet/posnet/test/await"
+	"github.com/posnet/posnet/internal/testkits/await"
 )
 
 // testNetworkIsolation runs two networks with the same validator names. They do not affect each

@@ -14,9 +14,9 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/await"
 )
 
 const (

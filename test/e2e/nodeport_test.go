@@ -14,8 +14,8 @@ import (
 	nodeclient "github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/nodeaccess/nodeurl"
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/await"
 )
 
 // testNodePort reaches API and console from outside the cluster, without port forwarding.

@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/internal/control/conditions"
 )
 
 // testQuorum deletes the pods of two validators, which cannot be scheduled again. The status

@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/internal/cli/wallet"
+	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/testchain"
 )
 
 type earnings struct{ Earned, Lost uint64 }

@@ -15,8 +15,8 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/cli/wallet"
+	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/test/testchain"
 )
 
 func readFile(t *testing.T, path string) string {
@@ -36,7 +36,7 @@ func constants(t *testing.T, path, typeName string) (values []string) {
 }
 
 func TestAllKindsAreEverywhere(t *testing.T) {
-	const rules, messages = "internal/protocol/staking/event.go", "node/rpc/message/events.go"
+	const rules, messages = "node/ledger/staking/event.go", "node/rpc/message/events.go"
 
 	kinds := slices.DeleteFunc(constants(t, rules, "EventKind"), func(kind string) bool { return kind == "reward" })
 	if listed := slices.Sorted(slices.Values(message.EventKinds())); fmt.Sprint(listed) != fmt.Sprint(kinds) {

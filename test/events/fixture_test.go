@@ -15,12 +15,12 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/cli/endpoint"
+	"github.com/posnet/posnet/internal/testkits/await"
 	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
+	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/testchain"
 )
 
 var (

@@ -12,10 +12,10 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/node/failpoint"
+	"github.com/posnet/posnet/internal/basics/failpoint"
+	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/processes"
 	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/processes"
 )
 
 // fillDisk fills the disk of a running node. The node must report that, and continue when there is space.

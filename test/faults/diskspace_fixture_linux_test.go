@@ -15,10 +15,10 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/testkits/processes"
+	"github.com/posnet/posnet/internal/testkits/topologytest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/processes"
-	"github.com/posnet/posnet/test/topologytest"
 )
 
 const mib = 1 << 20

@@ -10,9 +10,9 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/posnet/posnet/node/failpoint"
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/processes"
+	"github.com/posnet/posnet/internal/basics/failpoint"
+	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/processes"
 )
 
 // fault is a fault that a test injects into the network.

@@ -5,9 +5,9 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/processes"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/processes"
 )
 
 // signSlot identifies a message that a validator may sign only once.

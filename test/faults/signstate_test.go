@@ -8,12 +8,12 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/processes"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/processes"
 )
 
-// An independent decoder of the double-sign state on disk, which packages store and doublesign describe.
+// An independent decoder of the double-sign state on disk, which packages store and rejoin describe.
 const (
 	signDir            = "signed"
 	signHeaderSize     = 32 + 8 + 1 + 4

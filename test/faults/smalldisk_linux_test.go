@@ -8,7 +8,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/posnet/posnet/test/processes"
+	"github.com/posnet/posnet/internal/testkits/processes"
 )
 
 // diskBytes is a mount option. The size suffices for the data of the longest run.

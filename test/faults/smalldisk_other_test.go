@@ -5,7 +5,7 @@ package faults_test
 import (
 	"testing"
 
-	"github.com/posnet/posnet/test/processes"
+	"github.com/posnet/posnet/internal/testkits/processes"
 )
 
 // smallDisk is only available on Linux.

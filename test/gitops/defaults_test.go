@@ -12,9 +12,9 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/kubetest"
 	"github.com/posnet/posnet/internal/testkits/programtest"
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/kubetest"
 )
 
 // Only files of these modules are read, so go.mod does not require them.

@@ -18,8 +18,8 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/config/crd"
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/kubetest"
+	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/kubetest"
 )
 
 const fluxGroup = "kustomize.toolkit.fluxcd.io"

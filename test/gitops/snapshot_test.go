@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/test/await"
+	"github.com/posnet/posnet/internal/testkits/await"
 )
 
 // readSnapshot returns the PosSnapshot of the manual's recipe.

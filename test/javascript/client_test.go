@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/testkits/dialecttest"
+	"github.com/posnet/posnet/internal/testkits/inprocess"
+	"github.com/posnet/posnet/internal/testkits/topologytest"
 	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/test/inprocess"
-	"github.com/posnet/posnet/test/topologytest"
 )
 
 // serveControl lets a script stop and start nodes, and isolate or prune the first one. It returns the URL.

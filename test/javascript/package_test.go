@@ -5,9 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/inprocess"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
-	"github.com/posnet/posnet/test/inprocess"
-	"github.com/posnet/posnet/test/internal/prunednet"
 )
 
 // One run of the compiler checks three files: a program, the comparison of the declarations with schemas and
@@ -77,7 +76,7 @@ func TestReadme(t *testing.T) {
 	if !found {
 		t.Fatalf("the README's program has other addresses:\n%s", program)
 	}
-	write(t, dir, "pay.mjs", before+addresses(prunednet.Start(t, newDesign(t, 1)))+after)
+	write(t, dir, "pay.mjs", before+addresses(inprocess.StartPruned(t, newDesign(t, 1)))+after)
 
 	if got := mustRun(t, dir, nil, "node", "pay.mjs"); got != "50 invoice 7\n" {
 		t.Errorf("the program printed %q", got)

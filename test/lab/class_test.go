@@ -11,9 +11,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
-	"github.com/posnet/posnet/test/await"
 )
 
 const mainCall = "    main()"

@@ -5,7 +5,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/posnet/posnet/test/processes"
+	"github.com/posnet/posnet/internal/testkits/processes"
 )
 
 // fault is a temporary fault of some nodes.

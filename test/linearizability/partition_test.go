@@ -6,7 +6,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/posnet/posnet/test/processes"
+	"github.com/posnet/posnet/internal/testkits/processes"
 )
 
 // link forwards the connections from one node to another, and can interrupt them.

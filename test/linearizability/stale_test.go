@@ -5,8 +5,8 @@ import (
 	"errors"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/test/await"
 )
 
 // checkStaleReadDetected partitions a node, which then misses a payment. The checker must detect

@@ -8,11 +8,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/internal/manifest"
+	"github.com/posnet/posnet/internal/testkits/inprocess"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
-	"github.com/posnet/posnet/test/inprocess"
-	"github.com/posnet/posnet/test/internal/prunednet"
-	"github.com/posnet/posnet/test/topologytest"
+	"github.com/posnet/posnet/internal/testkits/topologytest"
 )
 
 var (
@@ -73,7 +72,7 @@ func TestGoApplications(t *testing.T) {
 
 	// The first program must also work on an old network, which has pruned its first blocks.
 	cmd := exec.CommandContext(t.Context(), filepath.Join(dir, "poll"), "tea")
-	cmd.Env = append(os.Environ(), "POSNET_URL="+prunednet.Start(t, topologytest.New(dev)).Nodes[0].Addresses().API)
+	cmd.Env = append(os.Environ(), "POSNET_URL="+inprocess.StartPruned(t, topologytest.New(dev)).Nodes[0].Addresses().API)
 	if out, err := cmd.CombinedOutput(); err != nil || string(out) != "tea 1\n" {
 		t.Errorf("on a pruned chain, the poll prints %q, %v", out, err)
 	}

@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/config/samples"
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/programtest"
-	"github.com/posnet/posnet/test/await"
 )
 
 var (

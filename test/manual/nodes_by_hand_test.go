@@ -12,10 +12,10 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/freeport"
 	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/freeport"
 )
 
 var hostsScript = regexp.MustCompile("(?s)```sh\n(hosts=.*?)```")

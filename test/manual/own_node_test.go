@@ -71,7 +71,7 @@ func TestOwnNodeWithInvalidProposals(t *testing.T) {
 
 	s := &shell{t: t, program: buildPosnet(t), dir: t.TempDir()}
 	const line = "block.Header.Proof = proof"
-	buildNode(t, s.dir, writeOverlay(t, "node/internal/proposer/builder.go", line, line+"; block.Header.State[0]++"))
+	buildNode(t, s.dir, writeOverlay(t, "node/engine/proposer/builder.go", line, line+"; block.Header.State[0]++"))
 
 	const files = `
 apiVersion: posnet.dev/v1alpha1

@@ -11,7 +11,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
-	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/internal/manifest"
 )
 
 const readme = repositoryDir + "README.md"

@@ -11,8 +11,8 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
-	"github.com/posnet/posnet/test/await"
 )
 
 // consoleClient is a client of the line console.

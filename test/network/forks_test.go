@@ -9,11 +9,11 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/client/light"
-	"github.com/posnet/posnet/loadgen"
+	"github.com/posnet/posnet/internal/nettest/loadgen"
+	"github.com/posnet/posnet/internal/testkits/inprocess"
 	"github.com/posnet/posnet/node/genesis"
-	"github.com/posnet/posnet/node/replay"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/inprocess"
+	"github.com/posnet/posnet/node/validation/replay"
 )
 
 const (

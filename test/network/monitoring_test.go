@@ -12,9 +12,9 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/inprocess"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/inprocess"
 )
 
 // metricNames are all metrics of posnet. Renaming one breaks dashboards and alerts.

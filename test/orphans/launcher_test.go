@@ -11,8 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
-	"github.com/posnet/posnet/test/await"
 )
 
 // launcher returns a command of the package posnet-universal. Its standard error is a terminal, as on a developer's host.

@@ -19,10 +19,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/posnettest"
-	"github.com/posnet/posnet/test/await"
 )
 
 func TestMain(m *testing.M) { programtest.Main(m) }

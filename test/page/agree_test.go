@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/test/await"
 )
 
 // agreement is the guide docs/agree.md with its reader.

@@ -3,9 +3,9 @@ package page_test
 import (
 	"testing"
 
-	"github.com/posnet/posnet/test/inprocess"
-	"github.com/posnet/posnet/test/testchain"
-	"github.com/posnet/posnet/test/topologytest"
+	"github.com/posnet/posnet/internal/testkits/inprocess"
+	"github.com/posnet/posnet/internal/testkits/testchain"
+	"github.com/posnet/posnet/internal/testkits/topologytest"
 )
 
 // holdBackfill returns the address of a node that is fetching the blocks 1 and 2 of a sample.

@@ -18,8 +18,8 @@ import (
 
 	"github.com/gorilla/websocket"
 
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
-	"github.com/posnet/posnet/test/await"
 )
 
 // browser is a Chromium that all tests of the package share. The tests use the DevTools protocol

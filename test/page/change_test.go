@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/testchain"
 )
 
 // awaitChecks waits for a sign for each of these: record id, records root, block hash, link, the sender's signature

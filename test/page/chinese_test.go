@@ -7,8 +7,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/testkits/inprocess"
 	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/test/inprocess"
 )
 
 var (

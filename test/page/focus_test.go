@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/posnet/posnet/test/await"
+	"github.com/posnet/posnet/internal/testkits/await"
 )
 
 // activate gives the focus to the control with a text, and clicks it, as the key Enter does.

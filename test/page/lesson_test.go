@@ -12,10 +12,10 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/localnet/admin"
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/test/await"
 )
 
 // The samples of the lessons make two blocks a second. The tests make them faster, and count blocks instead of time.
@@ -135,10 +135,10 @@ func (l *lesson) edit(file, old, replacement string) {
 	}
 }
 
-func (l *lesson) nodes() []localnet.Node {
+func (l *lesson) nodes() []admin.Node {
 	l.t.Helper()
 
-	network, err := localnet.Find(l.t.Context(), filepath.Join(l.dir, ".posnet"), "")
+	network, err := admin.Find(l.t.Context(), filepath.Join(l.dir, ".posnet"), "")
 	if err != nil {
 		l.t.Fatal(err)
 	}
@@ -171,7 +171,7 @@ func (l *lesson) dial() *client.Client {
 	return c
 }
 
-func (l *lesson) statusOf(node localnet.Node) (message.Status, error) {
+func (l *lesson) statusOf(node admin.Node) (message.Status, error) {
 	c, err := client.Dial(l.t.Context(), node.URL, client.Options{})
 	if err != nil {
 		return message.Status{}, err

@@ -3,7 +3,7 @@ package page_test
 import (
 	"testing"
 
-	"github.com/posnet/posnet/test/await"
+	"github.com/posnet/posnet/internal/testkits/await"
 )
 
 // On a slow device, the event of a new block can arrive before the page has loaded the earlier blocks.

@@ -10,9 +10,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/freeport"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/freeport"
 )
 
 // TestPoll runs the web page of docs/build.md.

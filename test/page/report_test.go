@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/devnet/manifest"
-	"github.com/posnet/posnet/devnet/simulation"
 	"github.com/posnet/posnet/internal/cli/testreport"
+	"github.com/posnet/posnet/internal/manifest"
+	"github.com/posnet/posnet/internal/simnet"
 	"github.com/posnet/posnet/node/sim"
 )
 
@@ -26,8 +26,8 @@ func TestReport(t *testing.T) {
 		t.Fatal(err)
 	}
 	var trace bytes.Buffer
-	o := simulation.Options{Network: objects.Networks[0], Test: objects.Tests[0], Seed: 1, Trace: &trace}
-	if err := simulation.Run(t.Context(), o); err != nil {
+	o := simnet.Options{Network: objects.Networks[0], Test: objects.Tests[0], Seed: 1, Trace: &trace}
+	if err := simnet.Run(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}
 

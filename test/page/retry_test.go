@@ -11,9 +11,9 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/testchain"
+	"github.com/posnet/posnet/internal/testkits/testchain"
 )
 
 // retrying matches the ways in which the page says that it tries again.

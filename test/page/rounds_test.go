@@ -6,9 +6,9 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/inprocess"
 	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/inprocess"
 )
 
 // maxHeightsUntilDrawn is so large that a fifth of the stake is drawn in all but one of 10^19 runs.

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/test/inprocess"
-	"github.com/posnet/posnet/test/topologytest"
+	"github.com/posnet/posnet/internal/testkits/inprocess"
+	"github.com/posnet/posnet/internal/testkits/topologytest"
 )
 
 const (

@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/inprocess"
-	"github.com/posnet/posnet/test/topologytest"
+	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/inprocess"
+	"github.com/posnet/posnet/internal/testkits/topologytest"
 )
 
 // The page detects a node that returns a false draw.

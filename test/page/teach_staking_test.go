@@ -6,8 +6,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/test/await"
 )
 
 // At the pace of the test, a slow node would be jailed. So jail is enabled only for the part that shows it.

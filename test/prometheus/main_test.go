@@ -21,9 +21,9 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers"
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/freeport"
-	"github.com/posnet/posnet/test/kubetest"
+	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/freeport"
+	"github.com/posnet/posnet/internal/testkits/kubetest"
 )
 
 func TestMain(m *testing.M) {

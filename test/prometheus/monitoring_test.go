@@ -10,7 +10,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/test/await"
+	"github.com/posnet/posnet/internal/testkits/await"
 )
 
 // selectorPattern matches a metric in a query, with its label matchers.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/prometheus/common/model"
 
-	"github.com/posnet/posnet/test/await"
+	"github.com/posnet/posnet/internal/testkits/await"
 )
 
 // bounds include both ends.

@@ -4,8 +4,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/posnet/posnet/test/inprocess"
-	"github.com/posnet/posnet/test/topologytest"
+	"github.com/posnet/posnet/internal/testkits/inprocess"
+	"github.com/posnet/posnet/internal/testkits/topologytest"
 )
 
 func (in installation) testPruning(t *testing.T) {

@@ -8,13 +8,13 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/rawsocket"
+	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/config"
-	"github.com/posnet/posnet/node/replay"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/rawsocket"
-	"github.com/posnet/posnet/test/testchain"
+	"github.com/posnet/posnet/node/validation/replay"
 )
 
 // exampleChains returns chains that together have all kinds of records, with all optional fields.

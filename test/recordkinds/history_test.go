@@ -11,9 +11,9 @@ import (
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/wallet"
+	"github.com/posnet/posnet/internal/testkits/rawsocket"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/rawsocket"
 )
 
 // fieldsWithoutHistory are the only fields whose keys do not find the record in their history, as docs/api.md says.
@@ -77,7 +77,7 @@ func checkHistory(t *testing.T, examples []example) {
 			must(t, err)
 
 			if !e.isIn(history.Records) {
-				t.Errorf("the history of %s lacks %v: edit node/internal/accountfilter", account, e)
+				t.Errorf("the history of %s lacks %v: edit node/chain/accountfilter", account, e)
 			}
 		}
 	}
@@ -97,7 +97,7 @@ func checkSubscription(t *testing.T, examples []example) {
 			must(t, json.Unmarshal([]byte(socket.Receive()), &event))
 
 			if !e.isIn(event.Records.Records) {
-				t.Errorf("a subscription to %s lacks %v: edit node/internal/accountfilter", account, e)
+				t.Errorf("a subscription to %s lacks %v: edit node/chain/accountfilter", account, e)
 			}
 		}
 	}

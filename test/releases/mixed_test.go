@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/internal/testkits/releasetest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/verify"
+	"github.com/posnet/posnet/internal/verify"
 )
 
 // No quorum lacks either pair of validators.

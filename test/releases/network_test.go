@@ -12,11 +12,11 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/localnet/admin"
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/await"
 )
 
 // network is run by the program of this tree. Its client observes what the old ones have done. Package posnettest
@@ -45,7 +45,7 @@ func startNetwork(t *testing.T, manifest string, flags ...string) *network {
 		up.Wait()
 	})
 
-	var ready localnet.Info
+	var ready admin.Info
 	check(t, json.NewDecoder(stdout).Decode(&ready))
 	n.url = ready.URL
 	n.client = n.dial(t)
@@ -57,10 +57,10 @@ func startNetwork(t *testing.T, manifest string, flags ...string) *network {
 func (n *network) restart(t *testing.T, name string) string {
 	n.posnet(t, "stop "+name)
 
-	var started localnet.Info
+	var started admin.Info
 	check(t, json.Unmarshal(n.posnet(t, "start "+name+" -o json"), &started))
 
-	i := slices.IndexFunc(started.Nodes, func(node localnet.Node) bool { return node.Name == name })
+	i := slices.IndexFunc(started.Nodes, func(node admin.Node) bool { return node.Name == name })
 	if i < 0 {
 		t.Fatalf("%s is not in %+v", name, started.Nodes)
 	}

@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/internal/nettest"
+	"github.com/posnet/posnet/controllers/internal/testdriver"
 	"github.com/posnet/posnet/controllers/resources"
 )
 
@@ -59,7 +59,7 @@ func Transform(object any) (any, error) {
 		shareAnnotations(o, o.Annotations) // these have the template of a validator, which its replicas repeat
 	case *unstructured.Unstructured:
 		if o.GetKind() == v1alpha1.TestKind {
-			nettest.TrimFinished(o)
+			testdriver.TrimFinished(o)
 		}
 	case *corev1.ConfigMap:
 		delete(o.Data, resources.ConfigFile)

@@ -15,7 +15,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/test/await"
+	"github.com/posnet/posnet/internal/testkits/await"
 )
 
 // newLargeSet returns a StatefulSet that shares no memory with another. Each large value contains word.

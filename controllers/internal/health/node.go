@@ -3,9 +3,9 @@ package health
 import (
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/posnet/posnet/controllers/conditions"
-	"github.com/posnet/posnet/controllers/nodemonitor"
-	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/control/conditions"
+	"github.com/posnet/posnet/internal/control/nodemonitor"
+	"github.com/posnet/posnet/internal/manifest/topology"
 )
 
 // Polled returns the state of a node at a poll. It is that of a node without a response if the poll was for another pod

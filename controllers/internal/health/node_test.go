@@ -6,9 +6,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/posnet/posnet/controllers/conditions"
-	"github.com/posnet/posnet/controllers/nodemonitor"
-	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/control/conditions"
+	"github.com/posnet/posnet/internal/control/nodemonitor"
+	"github.com/posnet/posnet/internal/manifest/topology"
 	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
 )
 

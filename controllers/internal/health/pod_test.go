@@ -8,7 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/node/genesis"
 )
 

@@ -7,8 +7,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 
-	"github.com/posnet/posnet/controllers/conditions"
-	"github.com/posnet/posnet/internal/manifests/containers"
+	"github.com/posnet/posnet/internal/control/conditions"
+	"github.com/posnet/posnet/internal/manifest/containers"
 )
 
 // StartFacts are what is known of the start of one node. Each object is nil if it does not exist.

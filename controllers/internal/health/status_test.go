@@ -7,7 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/manifest/topology"
 )
 
 var now = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)

@@ -11,8 +11,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/conditions"
-	"github.com/posnet/posnet/internal/manifests/containers"
+	"github.com/posnet/posnet/internal/control/conditions"
+	"github.com/posnet/posnet/internal/manifest/containers"
 )
 
 // withClaimTemplates returns the validators whose StatefulSets are from release 8bc7d42.

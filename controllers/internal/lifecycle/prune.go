@@ -10,8 +10,8 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/manifests/stakeplan"
+	"github.com/posnet/posnet/internal/manifest/stakeplan"
+	"github.com/posnet/posnet/internal/manifest/topology"
 )
 
 // Obsolete returns the objects that are not desired, and can be deleted. The objects of a validator are needed until it

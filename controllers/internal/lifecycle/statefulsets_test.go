@@ -9,8 +9,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/internal/manifest/topology"
 )
 
 func TestLargestFirst(t *testing.T) {

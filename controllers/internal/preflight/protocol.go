@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/version"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/internal/control/conditions"
 )
 
 // oldestSupported is the oldest release of nodes for which the operator chooses a protocol version.

@@ -6,8 +6,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/internal/preflight"
+	"github.com/posnet/posnet/internal/control/conditions"
 )
 
 // These are the texts of Kubernetes 1.34. The tests in controllers/reset_admission_test.go get theirs from a real API server.

@@ -15,8 +15,8 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/internal/manifests/containers"
-	"github.com/posnet/posnet/internal/manifests/inherit"
+	"github.com/posnet/posnet/internal/manifest/containers"
+	"github.com/posnet/posnet/internal/manifest/inherit"
 	"github.com/posnet/posnet/node/types"
 )
 

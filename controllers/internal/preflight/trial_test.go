@@ -6,8 +6,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/internal/preflight"
+	"github.com/posnet/posnet/internal/control/conditions"
 )
 
 var trialStart = time.Unix(1e9, 0)

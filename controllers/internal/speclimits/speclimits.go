@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/internal/control/conditions"
 )
 
 // Reasons of the warnings for a network that is exempt from a limit.

@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/internal/basics/release"
+	"github.com/posnet/posnet/internal/testkits/processes"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
-	"github.com/posnet/posnet/test/processes"
 )
 
 const (

@@ -6,9 +6,9 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/internal/cli/endpoint"
+	"github.com/posnet/posnet/internal/testkits/inprocess"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
-	"github.com/posnet/posnet/test/inprocess"
-	"github.com/posnet/posnet/test/topologytest"
+	"github.com/posnet/posnet/internal/testkits/topologytest"
 )
 
 // resumer lets backfill continue when a command writes a note.

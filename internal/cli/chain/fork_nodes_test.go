@@ -11,17 +11,17 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/devnet/manifest"
-	"github.com/posnet/posnet/devnet/state"
 	"github.com/posnet/posnet/internal/cli/chain"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/localnet/admin"
+	"github.com/posnet/posnet/internal/localnet/state"
+	"github.com/posnet/posnet/internal/manifest"
+	"github.com/posnet/posnet/internal/manifest/topology"
+	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/inprocess"
+	"github.com/posnet/posnet/internal/testkits/topologytest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/inprocess"
-	"github.com/posnet/posnet/test/topologytest"
 )
 
 func designWith(t *testing.T, validators string) *topologytest.Design {
@@ -60,10 +60,10 @@ func serveNetwork(t *testing.T, a, b string) string {
 	}
 	t.Cleanup(func() { dir.Close() })
 
-	nodes := []localnet.Node{{Name: "a", URL: "ws://" + a + "/ws", Running: true}, {Name: "b", URL: "ws://" + b + "/ws", Running: true}}
-	info := localnet.Info{Name: "net", Dir: filepath.Join(parent, "net"), PID: os.Getpid(), URL: nodes[0].URL, Nodes: nodes}
+	nodes := []admin.Node{{Name: "a", URL: "ws://" + a + "/ws", Running: true}, {Name: "b", URL: "ws://" + b + "/ws", Running: true}}
+	info := admin.Info{Name: "net", Dir: filepath.Join(parent, "net"), PID: os.Getpid(), URL: nodes[0].URL, Nodes: nodes}
 
-	stop, err := localnet.Serve(t.Context(), dir, localnet.Handlers{Info: func() localnet.Info { return info }})
+	stop, err := admin.Serve(t.Context(), dir, admin.Handlers{Info: func() admin.Info { return info }})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -105,7 +105,7 @@ func expectVerdict(t *testing.T, dir string, wantCode int) {
 		t.Errorf("in JSON, ready is %v: %v", report.Status.Ready, err)
 	}
 
-	n, err := localnet.Find(t.Context(), dir, "net")
+	n, err := admin.Find(t.Context(), dir, "net")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/protocol/nodestatus"
+	"github.com/posnet/posnet/internal/verify"
+	"github.com/posnet/posnet/node/health/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/verify"
 )
 
 // This file decides whether a chain counts as ready, fair and valid. It uses no clock and no node.

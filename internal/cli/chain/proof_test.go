@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
-	"github.com/posnet/posnet/test/testchain"
+	"github.com/posnet/posnet/internal/testkits/testchain"
 )
 
 func TestProofReportsSkippedSets(t *testing.T) {

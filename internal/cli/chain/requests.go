@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/internal/basics/printable"
-	"github.com/posnet/posnet/internal/manifests/document"
-	"github.com/posnet/posnet/internal/protocol/operations"
+	"github.com/posnet/posnet/internal/manifest/document"
+	"github.com/posnet/posnet/node/rpc/operations"
 	"github.com/posnet/posnet/node/types"
 )
 

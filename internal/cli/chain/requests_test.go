@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/internal/protocol/operations"
 	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/rpc/operations"
 	"github.com/posnet/posnet/node/types"
 )
 

@@ -5,7 +5,7 @@ import (
 	"io"
 
 	"github.com/posnet/posnet/internal/cli/output"
-	"github.com/posnet/posnet/internal/protocol/nodestatus"
+	"github.com/posnet/posnet/node/health/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 

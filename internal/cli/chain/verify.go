@@ -15,10 +15,10 @@ import (
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/localnet/admin"
+	"github.com/posnet/posnet/internal/verify"
+	"github.com/posnet/posnet/internal/verify/source"
 	"github.com/posnet/posnet/node/genesis"
-	"github.com/posnet/posnet/verify"
-	"github.com/posnet/posnet/verify/source"
 )
 
 type verifyFlags struct {
@@ -162,7 +162,7 @@ func (f *verifyFlags) openSources(ctx context.Context, args []string, errs io.Wr
 	}
 
 	dirs, err := source.FindDataDirs(from)
-	if networks := localnet.Started(from); err != nil && len(networks) == 1 { // a directory as for --dir
+	if networks := admin.Started(from); err != nil && len(networks) == 1 { // a directory as for --dir
 		dirs, err = source.FindDataDirs(filepath.Join(from, networks[0]))
 	}
 	if err != nil {

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/protocol/catchup"
+	"github.com/posnet/posnet/node/health/catchup"
 )
 
 // catchUpLimit is the time limit of a context. It begins again whenever a poll under that context finds a node catching up.

@@ -5,8 +5,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/manifest/topology"
 )
 
 // addCompletions completes the global flags, and the arguments NETWORK and VALIDATOR of all commands.

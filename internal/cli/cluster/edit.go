@@ -9,7 +9,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/posnet/posnet/internal/manifests/fieldmanager"
+	"github.com/posnet/posnet/internal/manifest/fieldmanager"
 )
 
 // specEdit sets one field of a spec.

@@ -20,7 +20,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/manifests/containers"
+	"github.com/posnet/posnet/internal/manifest/containers"
 )
 
 const (

@@ -14,7 +14,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/test"
 	"github.com/posnet/posnet/internal/cli/testreport"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/manifests/document"
+	"github.com/posnet/posnet/internal/manifest/document"
 )
 
 const (

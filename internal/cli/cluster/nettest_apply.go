@@ -12,10 +12,10 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/testrun"
-	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/internal/cli/test"
-	"github.com/posnet/posnet/internal/manifests/document"
+	"github.com/posnet/posnet/internal/manifest"
+	"github.com/posnet/posnet/internal/manifest/document"
+	"github.com/posnet/posnet/internal/nettest"
 )
 
 // applyTimeout limits one kubectl apply, which has no limit of its own. It leaves time for an interactive login.
@@ -41,7 +41,7 @@ func readBatches(files []string, oneByOne bool, errs io.Writer) ([]batch, error)
 	}
 	test.Warn(errs, objects.Notices...)
 	for _, t := range objects.Tests {
-		if _, mistakes := testrun.New(t); len(mistakes) > 0 {
+		if _, mistakes := nettest.New(t); len(mistakes) > 0 {
 			return nil, fmt.Errorf("%s: test %s: %w", objects.Source(t), t.Name, mistakes.ToAggregate())
 		}
 	}

@@ -11,10 +11,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/test"
 	"github.com/posnet/posnet/internal/cli/testreport"
+	"github.com/posnet/posnet/internal/nettest"
 )
 
 // follower takes one test through its rounds, and runs the user's command meanwhile.
@@ -149,10 +149,10 @@ func (w *follower) runRound(ctx context.Context) error {
 
 	// The network can have changed since an earlier verdict, so it passes nothing. A command has a check of its own for that.
 	if hadVerdict && len(w.flags.Command) == 0 {
-		testrun.AddCheck(&r.Test.Status, time.Now(), v1alpha1.TestCheck{Name: "run", Result: v1alpha1.CheckUnknown, Evidence: r.Note})
+		nettest.AddCheck(&r.Test.Status, time.Now(), v1alpha1.TestCheck{Name: "run", Result: v1alpha1.CheckUnknown, Evidence: r.Note})
 	}
 
-	delete(r.Test.Annotations, testrun.CommandAnnotation) // the output can be applied again
+	delete(r.Test.Annotations, nettest.CommandAnnotation) // the output can be applied again
 	w.command.Observe()
 	return err
 }

@@ -6,13 +6,13 @@ import (
 	"io"
 	"time"
 
-	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/test"
+	"github.com/posnet/posnet/internal/nettest"
 )
 
 // renewInterval lets several renewals fail before the lease expires.
-const renewInterval = testrun.CommandTTL / 6
+const renewInterval = nettest.CommandTTL / 6
 
 // commandLease reports the state of the user's command to the operator, which delays the verdict of one test for it.
 type commandLease struct {
@@ -20,26 +20,26 @@ type commandLease struct {
 	test    string
 	errs    io.Writer
 
-	state     testrun.CommandState // of the last attempt
+	state     nettest.CommandState // of the last attempt
 	sentAt    time.Time
 	hasWarned bool
 }
 
 // renew writes the state if it has changed or is old. An error does not end the test, because the user may lack
 // the permission. The report then says that the checks did not wait.
-func (l *commandLease) renew(ctx context.Context, state testrun.CommandState) {
-	if state == testrun.CommandNone || state == l.state && time.Since(l.sentAt) < renewInterval {
+func (l *commandLease) renew(ctx context.Context, state nettest.CommandState) {
+	if state == nettest.CommandNone || state == l.state && time.Since(l.sentAt) < renewInterval {
 		return
 	}
 	l.state = state
 	l.sentAt = time.Now()
 
 	value := string(state)
-	if state == testrun.CommandRunning {
+	if state == nettest.CommandRunning {
 		value += " at " + l.sentAt.UTC().Format(time.RFC3339)
 	}
 
-	patch := fmt.Sprintf(`--patch={"metadata":{"annotations":{%q:%q}}}`, testrun.CommandAnnotation, value)
+	patch := fmt.Sprintf(`--patch={"metadata":{"annotations":{%q:%q}}}`, nettest.CommandAnnotation, value)
 	_, err := l.cluster.output(ctx, "patch", testResource, l.test, fieldManager, "--type=merge", patch)
 	if err != nil && ctx.Err() == nil && !l.hasWarned {
 		l.hasWarned = true

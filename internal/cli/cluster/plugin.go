@@ -8,8 +8,8 @@ import (
 
 	"github.com/posnet/posnet/internal/cli/chain"
 	"github.com/posnet/posnet/internal/cli/fault"
+	"github.com/posnet/posnet/internal/cli/local"
 	"github.com/posnet/posnet/internal/cli/mine"
-	"github.com/posnet/posnet/internal/cli/network"
 	"github.com/posnet/posnet/internal/cli/test"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/cli/wallet"
@@ -45,7 +45,7 @@ Exit codes:
 		c.withNodeFlag(wallet.NewBlock(c)), c.withNodeFlag(chain.NewWatch(c)), c.withNodeFlag(wallet.NewEvents(c)),
 		test.NewLoad(c), wallet.NewKey(),
 		newClusterTest(c), fault.New("kubectl posnet", c), mine.New("kubectl posnet", c),
-		network.NewSnapshot(c), newClusterFork(c), newLogs(c), newRestart(c), newReset(c), newReplace(c), newReport(c))
+		local.NewSnapshot(c), newClusterFork(c), newLogs(c), newRestart(c), newReset(c), newReplace(c), newReport(c))
 	refuseCheckpoints(root)
 	c.addCompletions(root)
 

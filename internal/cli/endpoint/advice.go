@@ -8,7 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/localnet/admin"
 	"github.com/posnet/posnet/internal/nodeaccess/nodeurl"
 	"github.com/posnet/posnet/node/blockbuilder"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -20,7 +20,7 @@ var selectingFlags = []string{"url", "dir", "network", "namespace", "context", "
 // Command returns a command line that selects its network with the same flags as cmd.
 func Command(cmd *cobra.Command, args ...string) string { return repeatFlags(cmd).Command(args...) }
 
-func repeatFlags(cmd *cobra.Command) localnet.CommandLines {
+func repeatFlags(cmd *cobra.Command) admin.CommandLines {
 	var flags []string
 	for _, name := range selectingFlags {
 		if !cmd.Flags().Changed(name) {
@@ -34,12 +34,12 @@ func repeatFlags(cmd *cobra.Command) localnet.CommandLines {
 		flags = append(flags, "--"+name+"="+value)
 	}
 
-	return localnet.LinesWith(cmd.Root().CommandPath(), flags...)
+	return admin.LinesWith(cmd.Root().CommandPath(), flags...)
 }
 
 // Controls describes how the user can change a network. The commands for that accept no address of a node.
 type Controls struct {
-	localnet.CommandLines
+	admin.CommandLines
 
 	stopped      []string // nodes that posnet start can start
 	isTested     bool     // only the steps of a test stop and start its nodes
@@ -47,8 +47,8 @@ type Controls struct {
 }
 
 // LocalControls returns the controls of a network in a scope.
-func LocalControls(scope localnet.Scope, n *localnet.Network) Controls {
-	c := Controls{CommandLines: n.Lines(), isTested: scope.Origin == localnet.FromTest, isHibernated: n.IsHibernated}
+func LocalControls(scope admin.Scope, n *admin.Network) Controls {
+	c := Controls{CommandLines: n.Lines(), isTested: scope.Origin == admin.FromTest, isHibernated: n.IsHibernated}
 	for _, node := range n.Nodes {
 		if !node.Running {
 			c.stopped = append(c.stopped, node.Name)
@@ -68,7 +68,7 @@ func FindControls(cmd *cobra.Command, e Endpoint, s message.Status) Controls {
 	if n, isFound := flags.findLocal(cmd.Context(), s.NetworkID); isFound {
 		return LocalControls(flags.locate(), n)
 	}
-	return Controls{CommandLines: localnet.LinesWith("posnet", "--dir", "DIR", "--network", s.Network)}
+	return Controls{CommandLines: admin.LinesWith("posnet", "--dir", "DIR", "--network", s.Network)}
 }
 
 // Remedy says how to get the next block, if it does not come without the user. A fault comes first, because a node

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/localnet/admin"
 	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
 	"github.com/posnet/posnet/node/rpc/message"
 )
@@ -28,7 +28,7 @@ func TestRemedy(t *testing.T) {
 		"halted by a test":    {tested, message.Status{Halt: halt}, ""},
 		"manual in a test":    {tested, message.Status{BuilderRule: "manual"}, `"posnet mine"`},
 	} {
-		tt.controls.CommandLines = localnet.LinesWith("posnet")
+		tt.controls.CommandLines = admin.LinesWith("posnet")
 
 		got, isNeeded := tt.controls.Remedy(tt.status)
 		if isNeeded != (tt.want != "") || !strings.HasSuffix(got, tt.want) {

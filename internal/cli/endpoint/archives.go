@@ -11,8 +11,8 @@ import (
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/basics/shell"
-	"github.com/posnet/posnet/internal/localnet"
-	"github.com/posnet/posnet/internal/protocol/archive"
+	"github.com/posnet/posnet/internal/localnet/admin"
+	"github.com/posnet/posnet/node/health/archive"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -25,10 +25,10 @@ func (e *Flags) WarnOfArchives(ctx context.Context, w io.Writer, connected messa
 	if local == nil && e.HasURL() {
 		ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 		defer cancel()
-		running, _ := localnet.Running(ctx, e.locate().Dir) // the node need not be local
+		running, _ := admin.Running(ctx, e.locate().Dir) // the node need not be local
 		local = networkAt(running, e.URL)
 	}
-	if local != nil && slices.ContainsFunc(local.Nodes, func(n localnet.Node) bool { return n.Archive }) {
+	if local != nil && slices.ContainsFunc(local.Nodes, func(n admin.Node) bool { return n.Archive }) {
 		nodes = pollNodes(ctx, local.Nodes)
 	}
 
@@ -43,7 +43,7 @@ func (e *Flags) WarnOfArchives(ctx context.Context, w io.Writer, connected messa
 	}
 }
 
-func pollNodes(ctx context.Context, local []localnet.Node) []archive.Node {
+func pollNodes(ctx context.Context, local []admin.Node) []archive.Node {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
 

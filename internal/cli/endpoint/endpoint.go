@@ -14,7 +14,7 @@ import (
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/client/light"
 	"github.com/posnet/posnet/internal/basics/pause"
-	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/localnet/admin"
 	"github.com/posnet/posnet/internal/nodeaccess/failover"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -33,7 +33,7 @@ type Endpoint interface {
 }
 
 func connectHint(dir string) string {
-	return "start a network with " + localnet.LinesFor(dir, "").Up() + ", or set --url"
+	return "start a network with " + admin.LinesFor(dir, "").Up() + ", or set --url"
 }
 
 // WithHint adds what to do to an error, if nothing accepts connections at the address.
@@ -45,7 +45,7 @@ func WithHint(e Endpoint, err error) error {
 	if flags, ok := e.(*Flags); ok && flags.isFallback {
 		return flags.notRunningError(err)
 	}
-	return fmt.Errorf("%w: %s", err, connectHint(localnet.StartDir()))
+	return fmt.Errorf("%w: %s", err, connectHint(admin.StartDir()))
 }
 
 func isRefused(err error) bool {

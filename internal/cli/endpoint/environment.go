@@ -11,7 +11,7 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/basics/shell"
-	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/localnet/admin"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -56,23 +56,23 @@ func fetchID(ctx context.Context, url string, timeout time.Duration) (_ types.Ha
 // another one. With --dir or --network, the user has chosen the network.
 func CheckEnvironment(cmd *cobra.Command, dir, name string) error {
 	named, isSet := readEnvironment()
-	_, isHosted := localnet.Host(cmd.Context()) // a helper has chosen the network, whose process has only inherited the variables
+	_, isHosted := admin.Host(cmd.Context()) // a helper has chosen the network, whose process has only inherited the variables
 	if !isSet || isHosted || cmd.Flags().Changed("dir") || cmd.Flags().Changed("network") {
 		return nil
 	}
 
-	n, isRunning := localnet.Lookup(cmd.Context(), dir, name)
-	hasNothingToLose := !isRunning && !localnet.HasChain(dir, name)
+	n, isRunning := admin.Lookup(cmd.Context(), dir, name)
+	hasNothingToLose := !isRunning && !admin.HasChain(dir, name)
 	if hasNothingToLose || named.includes(n.URLs()) {
 		return nil
 	}
 
 	id, responds := fetchID(cmd.Context(), named.urls[0], RequestTimeout)
-	owner, _ := localnet.NameOf(dir, id)
+	owner, _ := admin.NameOf(dir, id)
 	match := variableMatch{
 		responds:       responds,
 		hasID:          owner == name,
-		hasLastAddress: !isRunning && named.includes(localnet.LastURLs(dir, name)),
+		hasLastAddress: !isRunning && named.includes(admin.LastURLs(dir, name)),
 	}
 
 	if match.isOtherNetwork() {

@@ -6,7 +6,7 @@ import (
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/localnet/admin"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -17,8 +17,8 @@ func (e *Flags) mayReachOtherProject() bool {
 		return false
 	}
 
-	_, hasManifest := localnet.ProjectManifest()
-	return hasManifest || len(localnet.Started(e.scope.Dir)) > 0
+	_, hasManifest := admin.ProjectManifest()
+	return hasManifest || len(admin.Started(e.scope.Dir)) > 0
 }
 
 // checkProject returns an error if a command in a project has reached a network that is not the project's.
@@ -28,8 +28,8 @@ func (e *Flags) checkProject(reached message.Status) error {
 	}
 
 	wanted, _ := usage.ParseNetwork(e.Network) // CheckNetwork reports the error
-	f := fallback{stored: localnet.Started(e.scope.Dir), wantedName: wanted.Name}
-	_, f.isOwn = localnet.NameOf(e.scope.Dir, reached.NetworkID)
+	f := fallback{stored: admin.Started(e.scope.Dir), wantedName: wanted.Name}
+	_, f.isOwn = admin.NameOf(e.scope.Dir, reached.NetworkID)
 
 	if f.isOtherProject() {
 		return otherProjectError("another network, " + printable.Line(reached.Network, types.MaxNameBytes))

@@ -9,12 +9,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/internal/localnet"
-	"github.com/posnet/posnet/internal/localnet/layout"
+	"github.com/posnet/posnet/internal/localnet/admin"
+	"github.com/posnet/posnet/internal/localnet/state"
 	"github.com/posnet/posnet/internal/nodeaccess/failover"
+	"github.com/posnet/posnet/internal/testkits/inprocess"
+	"github.com/posnet/posnet/internal/testkits/topologytest"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/inprocess"
-	"github.com/posnet/posnet/test/topologytest"
 )
 
 func TestFallbackInAProject(t *testing.T) {
@@ -26,7 +26,7 @@ func TestFallbackInAProject(t *testing.T) {
 
 	other := *n.Genesis
 	other.Time++
-	genesisPath := filepath.Join(localnet.DefaultDir, other.Name, layout.Genesis)
+	genesisPath := filepath.Join(admin.DefaultDir, other.Name, state.GenesisFile)
 
 	for name, tt := range map[string]struct {
 		path      string
@@ -34,7 +34,7 @@ func TestFallbackInAProject(t *testing.T) {
 		isRefused bool
 	}{
 		"no project":           {path: "notes.txt"},
-		"a manifest":           {path: localnet.DefaultManifest, isRefused: true},
+		"a manifest":           {path: admin.DefaultManifest, isRefused: true},
 		"a stopped network":    {path: genesisPath, content: other.Encode(), isRefused: true},
 		"the network it finds": {path: genesisPath, content: n.Genesis.Encode()},
 	} {

@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/networktests/testfault"
+	"github.com/posnet/posnet/internal/nettest/testfault"
 )
 
 // commonDelays are examples of the first argument of delay.

@@ -16,7 +16,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/control/livefault"
-	"github.com/posnet/posnet/internal/networktests/testfault"
+	"github.com/posnet/posnet/internal/nettest/testfault"
 )
 
 // Selector finds the network of a command.

@@ -1,6 +1,6 @@
 package fault
 
-import "github.com/posnet/posnet/internal/networktests/testfault"
+import "github.com/posnet/posnet/internal/nettest/testfault"
 
 const consentHelp = `
 

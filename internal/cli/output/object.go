@@ -7,7 +7,7 @@ import (
 	"io"
 	"time"
 
-	"github.com/posnet/posnet/internal/manifests/document"
+	"github.com/posnet/posnet/internal/manifest/document"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )

@@ -10,8 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/devnet/manifest"
-	"github.com/posnet/posnet/devnet/simulation"
+	"github.com/posnet/posnet/internal/manifest"
+	"github.com/posnet/posnet/internal/simnet"
 	"github.com/posnet/posnet/node/sim"
 )
 
@@ -21,14 +21,14 @@ const maxParts = 6
 
 // change takes one thing away from a simulation.
 type change struct {
-	text  string                    // completes "the test passes"
-	apply func(*simulation.Options) // to options with a test and a timing of their own
-	parts []change                  // smaller ones, which explain more
+	text  string                // completes "the test passes"
+	apply func(*simnet.Options) // to options with a test and a timing of their own
+	parts []change              // smaller ones, which explain more
 }
 
 // changesOf returns the changes that could make a violated check hold, the likely ones first. Unlike reductions, they
 // never weaken that check.
-func changesOf(o simulation.Options, violated *v1alpha1.TestCheck) []change {
+func changesOf(o simnet.Options, violated *v1alpha1.TestCheck) []change {
 	var all []change
 	spec := &o.Test.Spec
 	for i := range slices.Backward(spec.Steps[:min(len(spec.Steps), len(o.Test.Status.Steps))]) {
@@ -37,7 +37,7 @@ func changesOf(o simulation.Options, violated *v1alpha1.TestCheck) []change {
 
 	all = slices.Concat(all, timingChanges(*o.Timing), settingChanges(o.Network))
 	if spec.Load != nil {
-		all = append(all, change{text: "without the load", apply: func(o *simulation.Options) { o.Test.Spec.Load = nil }})
+		all = append(all, change{text: "without the load", apply: func(o *simnet.Options) { o.Test.Spec.Load = nil }})
 	}
 	return all
 }
@@ -56,7 +56,7 @@ func stepChanges(spec *v1alpha1.PosTestSpec, i int, hasFailed bool) []change {
 	// A step that waits for the result of its fault, such as jailed.dave, cannot pass without that fault.
 	return []change{{
 		text:  fmt.Sprintf("without step %q", s.Name),
-		apply: func(o *simulation.Options) { o.Test.Spec.Steps = without(o.Test.Spec.Steps, i) },
+		apply: func(o *simnet.Options) { o.Test.Spec.Steps = without(o.Test.Spec.Steps, i) },
 		parts: all,
 	}}
 }
@@ -71,7 +71,7 @@ func removals(effects []effect, i int, suffix string) []change {
 
 		c := change{
 			text:  "without " + e.name + suffix,
-			apply: func(o *simulation.Options) { e.remove(&o.Test.Spec.Steps[i]) },
+			apply: func(o *simnet.Options) { e.remove(&o.Test.Spec.Steps[i]) },
 		}
 		if parts := removals(e.parts, i, suffix); len(parts) <= maxParts {
 			c.parts = parts
@@ -84,7 +84,7 @@ func removals(effects []effect, i int, suffix string) []change {
 func timingChanges(t sim.Timing) []change {
 	all := []change{{
 		text:  fmt.Sprintf("without the network latency of this seed (up to %v)", t.Latency.Round(time.Millisecond)),
-		apply: func(o *simulation.Options) { o.Timing.Latency = 0 },
+		apply: func(o *simnet.Options) { o.Timing.Latency = 0 },
 	}}
 	if t.IsExact {
 		all[0].text = fmt.Sprintf("without the network latency of %v (--latency)", t.Latency)
@@ -93,7 +93,7 @@ func timingChanges(t sim.Timing) []change {
 	if t.LateNotice > 0 {
 		all = append(all, change{
 			text:  fmt.Sprintf("without this seed's late notice of lost connections (up to %v)", t.LateNotice),
-			apply: func(o *simulation.Options) { o.Timing.LateNotice = 0 },
+			apply: func(o *simnet.Options) { o.Timing.LateNotice = 0 },
 		})
 	}
 	return all
@@ -113,7 +113,7 @@ func settingChanges(n *v1alpha1.PosNetwork) []change {
 		if err == nil && !equality.Semantic.DeepEqual(changed.Spec, n.Spec) {
 			all = append(all, change{
 				text:  "with the default of " + path,
-				apply: func(o *simulation.Options) { o.Network = changed },
+				apply: func(o *simnet.Options) { o.Network = changed },
 			})
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/devnet/simulation"
+	"github.com/posnet/posnet/internal/simnet"
 	"github.com/posnet/posnet/node/sim"
 )
 
@@ -25,7 +25,7 @@ func textsOf(changes []change) (texts []string) {
 	return texts
 }
 
-func applied(o simulation.Options, c change) simulation.Options {
+func applied(o simnet.Options, c change) simnet.Options {
 	o = clone(o)
 	c.apply(&o)
 
@@ -75,7 +75,7 @@ func TestChangesOfTheFailedStep(t *testing.T) {
 		},
 	} {
 		t.Run(fields, func(t *testing.T) {
-			o := simulation.Options{Test: parse[v1alpha1.PosTest](t, "spec: {steps: [{}, {"+fields+"}]}")}
+			o := simnet.Options{Test: parse[v1alpha1.PosTest](t, "spec: {steps: [{}, {"+fields+"}]}")}
 			changes := stepChanges(&o.Test.Spec, 1, true)
 			if len(inOrder(changes)) != len(want) {
 				t.Fatalf("got %q, want %q", textsOf(changes), want)
@@ -112,7 +112,7 @@ func TestOtherStepGoesAsAWholeIfItNeedsItsFault(t *testing.T) {
 		"it is the only step":     {"{name: a, stop: [bob], until: jailed.bob}", []string{fault}},
 		"it has no fault":         {"{name: a, until: jailed.bob}, {name: b}", nil},
 	} {
-		o := simulation.Options{Test: parse[v1alpha1.PosTest](t, "spec: {steps: ["+tt.steps+"]}")}
+		o := simnet.Options{Test: parse[v1alpha1.PosTest](t, "spec: {steps: ["+tt.steps+"]}")}
 		changes := stepChanges(&o.Test.Spec, 0, false)
 
 		if got := textsOf(changes); !slices.Equal(got, tt.want) {

@@ -3,7 +3,7 @@ package shrink
 import (
 	"testing"
 
-	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/manifest/topology"
 )
 
 func TestOutlook(t *testing.T) {

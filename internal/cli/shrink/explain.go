@@ -14,8 +14,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/devnet/simulation"
 	"github.com/posnet/posnet/internal/cli/testreport"
+	"github.com/posnet/posnet/internal/simnet"
 	"github.com/posnet/posnet/node/sim"
 )
 
@@ -33,7 +33,7 @@ var (
 
 // Explain takes a simulation that has failed, and searches for the single changes with which it passes. With an error,
 // such as that of ctx, it returns those that are confirmed so far. onAttempt receives each change before it is tried.
-func Explain(ctx context.Context, o simulation.Options, onAttempt func(change string)) (Explanation, error) {
+func Explain(ctx context.Context, o simnet.Options, onAttempt func(change string)) (Explanation, error) {
 	violated := testreport.FirstViolation(&o.Test.Status)
 	switch {
 	case violated == nil:
@@ -87,7 +87,7 @@ func runAhead(ctx context.Context, workers *errgroup.Group, experiments []experi
 // search runs the experiments for one failure.
 type search struct {
 	Explanation
-	failed    simulation.Options
+	failed    simnet.Options
 	violated  *v1alpha1.TestCheck
 	onAttempt func(change string)
 	cost      time.Duration
@@ -162,7 +162,7 @@ func (s *search) reproduce(ctx context.Context) error {
 		}
 
 		s.onAttempt(fmt.Sprintf("the unchanged test, schedule %d", s.schedules+2))
-		unchanged := func(schedule int) (trial, error) { return s.runSchedule(ctx, func(*simulation.Options) {}, schedule) }
+		unchanged := func(schedule int) (trial, error) { return s.runSchedule(ctx, func(*simnet.Options) {}, schedule) }
 		trials, err := s.run(unchanged, s.schedules+1, s.missingFailures())
 		if err != nil {
 			return err
@@ -226,13 +226,13 @@ func (s *search) runChange(ctx context.Context, c change, schedule int) (trial, 
 }
 
 // runSchedule simulates a change as it is.
-func (s *search) runSchedule(ctx context.Context, apply func(*simulation.Options), schedule int) (trial, error) {
+func (s *search) runSchedule(ctx context.Context, apply func(*simnet.Options), schedule int) (trial, error) {
 	return runTrial(ctx, s.options(apply, schedule), s.violated)
 }
 
 // options returns those of a changed simulation. Schedule 0 is the one that has failed. The others have its timing,
 // with the keys, draws and order of messages of the following seeds.
-func (s *search) options(apply func(*simulation.Options), schedule int) simulation.Options {
+func (s *search) options(apply func(*simnet.Options), schedule int) simnet.Options {
 	o := clone(s.failed)
 	o.Seed += uint64(schedule)
 	apply(&o)

@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/devnet/simulation"
+	"github.com/posnet/posnet/internal/simnet"
 )
 
 // newSearch returns a search for the check always of step a, and the list of its attempts.
@@ -29,7 +29,7 @@ func newSearch(t *testing.T, always string, soFar Explanation) (*search, *[]stri
 // withResult returns an experiment whose first trial is known. It changes nothing on further schedules.
 func withResult(text string, first trial, parts ...experiment) experiment {
 	return experiment{
-		change:     change{text: text, apply: func(*simulation.Options) {}},
+		change:     change{text: text, apply: func(*simnet.Options) {}},
 		firstTrial: func() (trial, error) { return first, nil },
 		parts:      parts,
 	}
@@ -100,7 +100,7 @@ func TestChangeMustPassWithFurtherSchedules(t *testing.T) {
 
 	var seeds [6]bool
 	remedy := withResult("with a remedy", trial{isValid: true, passes: true})
-	remedy.change.apply = func(o *simulation.Options) {
+	remedy.change.apply = func(o *simnet.Options) {
 		o.Test.Spec.Steps[0].Always = ""
 		seeds[o.Seed-s.failed.Seed] = true
 	}
@@ -178,7 +178,7 @@ func TestLongerTrialRefutesAChangeOnlyByTheSameViolation(t *testing.T) {
 		}
 		s.failed.Test.Status = *parse[v1alpha1.PosTestStatus](t, "steps: [{name: a, height: 3}, {name: b, height: 1}]")
 
-		got, err := s.runChange(t.Context(), change{apply: func(*simulation.Options) {}}, 0)
+		got, err := s.runChange(t.Context(), change{apply: func(*simnet.Options) {}}, 0)
 		if err != nil || got.passes != tt.passes {
 			t.Fatalf("%s: got %+v, %v", name, got, err)
 		}

@@ -7,8 +7,8 @@ import (
 	"unicode"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/cli/testreport"
+	"github.com/posnet/posnet/internal/manifest/topology"
 )
 
 // failure is equal for tests that fail in the same way: they violate the same check, with the same kind of evidence,

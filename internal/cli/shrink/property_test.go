@@ -17,10 +17,10 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/devnet/manifest"
-	"github.com/posnet/posnet/devnet/simulation"
 	"github.com/posnet/posnet/internal/cli/testreport"
-	"github.com/posnet/posnet/internal/networktests/testfault"
+	"github.com/posnet/posnet/internal/manifest"
+	"github.com/posnet/posnet/internal/nettest/testfault"
+	"github.com/posnet/posnet/internal/simnet"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/sim"
 )
@@ -47,7 +47,7 @@ func TestExplanationNamesTheChange(t *testing.T) {
 			t.Logf("%s\nwant: %s\ngot: %s\n%s, %v", spec, want, e.Finding(), e.Summary(), err)
 
 			count := max(fewSchedules, e.schedules)
-			passes := func(o simulation.Options, from uint64) int { return countPasses(t, o, failedStep, from, count) }
+			passes := func(o simnet.Options, from uint64) int { return countPasses(t, o, failedStep, from, count) }
 			if !slices.Contains(e.findings, want) && passes(passing, 1) == count && passes(broken, 1) <= count/2 {
 				t.Error("the change alone makes half of the schedules fail or more, and is not named")
 			}
@@ -67,9 +67,9 @@ func TestExplanationNamesTheChange(t *testing.T) {
 }
 
 // breakRandomTest returns a simulation that has passed, one that has failed, and the text of their difference.
-func breakRandomTest(t *testing.T, seed uint64) (passing, broken simulation.Options, text string) {
+func breakRandomTest(t *testing.T, seed uint64) (passing, broken simnet.Options, text string) {
 	rng := rand.New(rand.NewPCG(seed, 0))
-	mutate := []func(*testing.T, *rand.Rand, *simulation.Options) string{addFault, addSetting, addEdit}[seed%3]
+	mutate := []func(*testing.T, *rand.Rand, *simnet.Options) string{addFault, addSetting, addEdit}[seed%3]
 
 	for range 100 {
 		if passing = rerun(t, randomSimulation(t, rng)); passing.Test.Status.Verdict != v1alpha1.VerdictPassed {
@@ -92,7 +92,7 @@ func breakRandomTest(t *testing.T, seed uint64) (passing, broken simulation.Opti
 }
 
 // randomSimulation has harmless settings that could be blamed. Short steps and a small load keep it quick.
-func randomSimulation(t *testing.T, rng *rand.Rand) simulation.Options {
+func randomSimulation(t *testing.T, rng *rand.Rand) simnet.Options {
 	o := load(t, "[]")
 	configure(t, &o, `{"validators": [{"name": "carol", "stake": 35}, {"name": "dave", "stake": 30}],
 		"ledger": {"blockReward": 0}, "storage": {"keepBlocks": 5000}}`)
@@ -102,7 +102,7 @@ func randomSimulation(t *testing.T, rng *rand.Rand) simulation.Options {
 
 	o.Seed = uint64(rng.Uint32())
 	o.Timing = ptr.To(sim.TimingOf(o.Seed))
-	o.Test = simulation.RandomTest(o.Network, o.Seed)
+	o.Test = simnet.RandomTest(o.Network, o.Seed)
 	o.Test.Spec.Load.Rate = 2
 	for i := range o.Test.Spec.Steps {
 		s := &o.Test.Spec.Steps[i]
@@ -114,7 +114,7 @@ func randomSimulation(t *testing.T, rng *rand.Rand) simulation.Options {
 	return o
 }
 
-func addFault(_ *testing.T, rng *rand.Rand, o *simulation.Options) (text string) {
+func addFault(_ *testing.T, rng *rand.Rand, o *simnet.Options) (text string) {
 	s := &o.Test.Spec.Steps[rng.IntN(len(o.Test.Spec.Steps))]
 	name := o.Network.Spec.Validators[rng.IntN(4)].Name
 	if slices.Contains(testfault.Validators(s, func(*testfault.Kind) bool { return true }), name) {
@@ -150,14 +150,14 @@ var harmfulSettings = [][2]string{
 	{"validators[dave].stake", `"validators": [{"name": "dave", "stake": 100}]`},
 }
 
-func addSetting(t *testing.T, rng *rand.Rand, o *simulation.Options) string {
+func addSetting(t *testing.T, rng *rand.Rand, o *simnet.Options) string {
 	setting := harmfulSettings[rng.IntN(len(harmfulSettings)-1)]
 	configure(t, o, "{"+setting[1]+"}")
 
 	return "with the default of " + setting[0]
 }
 
-func addEdit(_ *testing.T, rng *rand.Rand, o *simulation.Options) string {
+func addEdit(_ *testing.T, rng *rand.Rand, o *simnet.Options) string {
 	s := &o.Test.Spec.Steps[rng.IntN(len(o.Test.Spec.Steps))]
 	setting := harmfulSettings[rng.IntN(len(harmfulSettings))]
 	s.Apply = &runtime.RawExtension{Raw: []byte("{" + setting[1] + "}")}
@@ -168,7 +168,7 @@ func addEdit(_ *testing.T, rng *rand.Rand, o *simulation.Options) string {
 var faultText = regexp.MustCompile(`^without the (\w{4})\w* (?:of|by) (.+?)(?: in step "(.*)")?$`)
 
 // follow makes the change that a text describes, without the code that wrote the text.
-func follow(t *testing.T, o simulation.Options, text, failedStep string) simulation.Options {
+func follow(t *testing.T, o simnet.Options, text, failedStep string) simnet.Options {
 	o = clone(o)
 	spec := &o.Test.Spec
 	path, isSetting := strings.CutPrefix(text, "with the default of ")
@@ -209,7 +209,7 @@ func removeFault(s *step, prefix string, names []string) {
 }
 
 // countPasses returns with how many further seeds all checks of a step hold, or those of the whole test.
-func countPasses(t *testing.T, o simulation.Options, step string, from uint64, count int) (passes int) {
+func countPasses(t *testing.T, o simnet.Options, step string, from uint64, count int) (passes int) {
 	isOpen := func(c v1alpha1.TestCheck) bool { return c.Step == step && c.Result != v1alpha1.CheckHeld }
 
 	o.Seed += from
@@ -222,7 +222,7 @@ func countPasses(t *testing.T, o simulation.Options, step string, from uint64, c
 	return passes
 }
 
-func rerun(t *testing.T, o simulation.Options) simulation.Options {
+func rerun(t *testing.T, o simnet.Options) simnet.Options {
 	t.Helper()
 
 	o = clone(o)
@@ -232,7 +232,7 @@ func rerun(t *testing.T, o simulation.Options) simulation.Options {
 	return o
 }
 
-func configure(t *testing.T, o *simulation.Options, edit string) {
+func configure(t *testing.T, o *simnet.Options, edit string) {
 	t.Helper()
 
 	var err error

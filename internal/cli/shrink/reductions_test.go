@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/devnet/simulation"
-	"github.com/posnet/posnet/devnet/testdriver"
+	"github.com/posnet/posnet/internal/localnet/testdriver"
+	"github.com/posnet/posnet/internal/simnet"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
@@ -113,7 +113,7 @@ func TestCorrectNetworkPassesReductions(t *testing.T) {
 
 	o := load(t, "[]")
 	for o.Seed = 1; o.Seed <= 3; o.Seed++ {
-		random := simulation.RandomTest(o.Network, o.Seed)
+		random := simnet.RandomTest(o.Network, o.Seed)
 		for _, step := range random.Spec.Steps {
 			single := &v1alpha1.PosTest{Spec: v1alpha1.PosTestSpec{Network: "net", Steps: []v1alpha1.TestStep{step}}}
 			for _, spec := range reductions(single, &o.Network.Spec) {
@@ -122,7 +122,7 @@ func TestCorrectNetworkPassesReductions(t *testing.T) {
 					continue
 				}
 
-				if err := simulation.Run(t.Context(), o); err != nil || o.Test.Status.Verdict == v1alpha1.VerdictFailed {
+				if err := simnet.Run(t.Context(), o); err != nil || o.Test.Status.Verdict == v1alpha1.VerdictFailed {
 					t.Errorf("seed %d: from %+v to %+v: %v, %s", o.Seed, step, spec, err, o.Test.Status.Cause)
 				}
 			}

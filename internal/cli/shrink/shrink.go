@@ -6,14 +6,14 @@ import (
 	"context"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/devnet/simulation"
-	"github.com/posnet/posnet/devnet/testdriver"
+	"github.com/posnet/posnet/internal/localnet/testdriver"
+	"github.com/posnet/posnet/internal/simnet"
 )
 
 // Shrink takes a simulation that has failed. It returns a test that fails in the same way with the same seed, and
 // that no single reduction leaves failing. With an error, such as that of ctx, it returns the smallest one so far.
 // onAttempt receives that one before each simulation.
-func Shrink(ctx context.Context, o simulation.Options, onAttempt func(*v1alpha1.PosTest)) (*v1alpha1.PosTest, error) {
+func Shrink(ctx context.Context, o simnet.Options, onAttempt func(*v1alpha1.PosTest)) (*v1alpha1.PosTest, error) {
 	best := o.Test
 	want := failureOf(&best.Status)
 	candidates := reductions(best, &o.Network.Spec)
@@ -41,9 +41,9 @@ func Shrink(ctx context.Context, o simulation.Options, onAttempt func(*v1alpha1.
 }
 
 // simulate runs a changed test. If the change has made it invalid, its status stays empty.
-func simulate(ctx context.Context, o simulation.Options) error {
+func simulate(ctx context.Context, o simnet.Options) error {
 	if testdriver.Check(o.Test, o.Network) == nil {
-		return simulation.Run(ctx, o)
+		return simnet.Run(ctx, o)
 	}
 	return ctx.Err()
 }

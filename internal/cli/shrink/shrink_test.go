@@ -10,8 +10,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/devnet/manifest"
-	"github.com/posnet/posnet/devnet/simulation"
+	"github.com/posnet/posnet/internal/manifest"
+	"github.com/posnet/posnet/internal/simnet"
 )
 
 const files = `
@@ -29,7 +29,7 @@ spec:
   network: net
   steps: `
 
-func load(t *testing.T, steps string) simulation.Options {
+func load(t *testing.T, steps string) simnet.Options {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "test.yaml")
 	if err := os.WriteFile(path, []byte(files+steps), 0o600); err != nil {
@@ -40,7 +40,7 @@ func load(t *testing.T, steps string) simulation.Options {
 		t.Fatal(err)
 	}
 
-	return simulation.Options{Network: objects.Networks[0], Test: objects.Tests[0], Seed: 1}
+	return simnet.Options{Network: objects.Networks[0], Test: objects.Tests[0], Seed: 1}
 }
 
 // parse returns the object with these fields in YAML, without defaults.
@@ -83,10 +83,10 @@ func threeValidators(t *testing.T) *v1alpha1.PosNetworkSpec {
 	return parse[v1alpha1.PosNetworkSpec](t, "validators: [{name: alice, stake: 50}, {name: bob, stake: 40}, {name: carol, stake: 10}]")
 }
 
-func fail(t *testing.T, steps string) simulation.Options {
+func fail(t *testing.T, steps string) simnet.Options {
 	t.Helper()
 	o := load(t, steps)
-	if err := simulation.Run(t.Context(), o); err != nil || o.Test.Status.Verdict != v1alpha1.VerdictFailed {
+	if err := simnet.Run(t.Context(), o); err != nil || o.Test.Status.Verdict != v1alpha1.VerdictFailed {
 		t.Fatalf("the test must fail: %v, %+v", err, o.Test.Status.Conditions)
 	}
 	return o

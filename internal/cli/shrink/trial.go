@@ -8,7 +8,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/devnet/simulation"
+	"github.com/posnet/posnet/internal/simnet"
 )
 
 // Costs estimate the processor time of a simulation from what happens in it. Unlike a clock, they end the experiments
@@ -29,7 +29,7 @@ type trial struct {
 
 // runTrial simulates a test until the step of a check has passed: later steps can need what a change has removed, or
 // have a failure of their own. For a check without a step, the whole test must pass.
-func runTrial(ctx context.Context, o simulation.Options, check *v1alpha1.TestCheck) (trial, error) {
+func runTrial(ctx context.Context, o simnet.Options, check *v1alpha1.TestCheck) (trial, error) {
 	running, stop := context.WithCancel(ctx)
 	defer stop()
 
@@ -80,7 +80,7 @@ func costOf(s *v1alpha1.PosTestStatus) time.Duration {
 }
 
 // clone returns options that a change can edit, with a test that has not run.
-func clone(o simulation.Options) simulation.Options {
+func clone(o simnet.Options) simnet.Options {
 	o.Test = &v1alpha1.PosTest{ObjectMeta: o.Test.ObjectMeta, Spec: *o.Test.Spec.DeepCopy()}
 	if o.Timing != nil {
 		o.Timing = ptr.To(*o.Timing)

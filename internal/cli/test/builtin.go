@@ -13,12 +13,12 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/config/samples"
-	"github.com/posnet/posnet/controllers/testrun"
-	"github.com/posnet/posnet/devnet/manifest"
-	"github.com/posnet/posnet/devnet/testdriver"
-	"github.com/posnet/posnet/internal/cli/network"
-	"github.com/posnet/posnet/internal/localnet"
-	"github.com/posnet/posnet/internal/manifests/document"
+	"github.com/posnet/posnet/internal/cli/local"
+	"github.com/posnet/posnet/internal/localnet/admin"
+	"github.com/posnet/posnet/internal/localnet/testdriver"
+	"github.com/posnet/posnet/internal/manifest"
+	"github.com/posnet/posnet/internal/manifest/document"
+	"github.com/posnet/posnet/internal/nettest"
 	"github.com/posnet/posnet/node/blockbuilder"
 )
 
@@ -41,12 +41,12 @@ func (f *testFlags) applyDefaults(cmd *cobra.Command) {
 	if len(f.Files) > 0 {
 		return
 	}
-	if _, err := os.Lstat(localnet.DefaultManifest); err == nil {
-		f.Files = []string{localnet.DefaultManifest}
+	if _, err := os.Lstat(admin.DefaultManifest); err == nil {
+		f.Files = []string{admin.DefaultManifest}
 		return
 	}
 
-	Warn(f.errs, network.UnusedManifests()...)
+	Warn(f.errs, local.UnusedManifests()...)
 	f.selectBuiltIn()
 }
 
@@ -68,7 +68,7 @@ func adaptBuiltInTest(sample *v1alpha1.PosTest, n *v1alpha1.PosNetwork) testCase
 
 	isMinedByCommand := blockbuilder.IsManual(n.Spec.Builder.When)
 	if !isMinedByCommand && !commitsSinglePayment(&n.Spec) {
-		c.test.Spec.Load = testrun.Default(n).Spec.Load
+		c.test.Spec.Load = nettest.Default(n).Spec.Load
 	}
 
 	return c

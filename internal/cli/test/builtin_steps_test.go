@@ -9,9 +9,9 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/devnet/manifest"
-	"github.com/posnet/posnet/devnet/testdriver"
+	"github.com/posnet/posnet/internal/localnet/testdriver"
+	"github.com/posnet/posnet/internal/manifest"
+	"github.com/posnet/posnet/internal/manifest/topology"
 )
 
 func TestAdaptedStepsOfTheSampleAreItsOwn(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/internal/manifest"
 )
 
 func TestBuiltInTestIsTheSampleOnTheNetworkDev(t *testing.T) {

@@ -16,13 +16,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/basics/redact"
 	"github.com/posnet/posnet/internal/basics/shell"
 	"github.com/posnet/posnet/internal/cli/testreport"
 	"github.com/posnet/posnet/internal/cli/usercommand"
-	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/localnet/admin"
+	"github.com/posnet/posnet/internal/nettest"
 )
 
 const (
@@ -122,31 +122,31 @@ func (c *CommandCheck) Observe() {
 	if isClosed(c.done) && c.isPointless(c.contacts.first()) {
 		c.record.HasConnected = !c.contacts.isEmpty()
 		c.record.HasEndedTest = true
-		testrun.Abort(&c.run.Test.Status, c.clock.convert(time.Now()), "the command ended early")
+		nettest.Abort(&c.run.Test.Status, c.clock.convert(time.Now()), "the command ended early")
 	}
 	c.show()
 
 	isStarting := c.done != nil && !isClosed(c.done) && c.contacts.isEmpty()
 	if c.flags.isBuiltIn && isStarting {
-		testrun.ExtendFirstStep(&c.run.Test.Status)
+		nettest.ExtendFirstStep(&c.run.Test.Status)
 	}
 
-	if c.State() == testrun.CommandRunning && testrun.HasRecovered(&c.run.Test.Status) {
+	if c.State() == nettest.CommandRunning && nettest.HasRecovered(&c.run.Test.Status) {
 		c.announceWait()
 	}
 }
 
 // State returns whether the current round must wait for the command.
-func (c *CommandCheck) State() testrun.CommandState {
+func (c *CommandCheck) State() nettest.CommandState {
 	switch {
 	case len(c.flags.Command) == 0:
-		return testrun.CommandNone
+		return nettest.CommandNone
 	case isClosed(c.done), c.done == nil && c.haveStepsEnded():
-		return testrun.CommandExited
+		return nettest.CommandExited
 	case c.flags.Repeat && c.round < maxRounds:
-		return testrun.CommandNone
+		return nettest.CommandNone
 	}
-	return testrun.CommandRunning
+	return nettest.CommandRunning
 }
 
 // Timeout returns the time limit of the command; 0: there is no command.
@@ -198,7 +198,7 @@ func (c *CommandCheck) Start(ctx context.Context, nodes []Node) {
 	command.Env = append(os.Environ(),
 		"POSNET_URL="+steadiestNode(nodes, c.run.Test.Spec.Steps).URL, "POSNET_URLS="+strings.Join(urls, ","),
 		"POSNET_VALIDATORS="+strings.Join(names, ","))
-	command.Env = append(command.Env, localnet.TestDirEnv+"="+c.networkDir)
+	command.Env = append(command.Env, admin.TestDirEnv+"="+c.networkDir)
 
 	c.nodes = nodes
 	ctx, c.stop = context.WithCancelCause(ctx)
@@ -278,7 +278,7 @@ func (c *CommandCheck) NextRound() bool {
 
 // isOutlasted reports whether the checks of the finished round have continued beyond the exit of the command.
 func (c *CommandCheck) isOutlasted() bool {
-	return c.isExtraRound || isClosed(c.done) && testrun.HasAwaitedCommand(&c.run.Test.Status)
+	return c.isExtraRound || isClosed(c.done) && nettest.HasAwaitedCommand(&c.run.Test.Status)
 }
 
 // Collect waits for the command after the test has ended, and reads its records. The network must still be reachable.
@@ -331,9 +331,9 @@ func (c *CommandCheck) Finish() {
 
 	status := &c.run.Test.Status
 	c.record.NetworkVerdict = status.Verdict
-	testrun.AddCheck(status, c.clock.convert(time.Now()), c.check)
+	nettest.AddCheck(status, c.clock.convert(time.Now()), c.check)
 	if c.record.HasEndedTest {
-		testrun.Restore(status, c.clock.convert(time.Now()), earlyVerdict(c.check.Result), c.check.Name+": "+c.check.Evidence)
+		nettest.Restore(status, c.clock.convert(time.Now()), earlyVerdict(c.check.Result), c.check.Name+": "+c.check.Evidence)
 	}
 
 	isDecisive := c.record.HasEndedTest || status.Verdict != c.record.NetworkVerdict
@@ -367,7 +367,7 @@ func (c *CommandCheck) judge() {
 	}
 
 	if c.exitCode != 0 && t.Status.Verdict != v1alpha1.VerdictPassed {
-		testrun.AddCommandFailure(&t.Status, c.record.End, c.exitCode)
+		nettest.AddCommandFailure(&t.Status, c.record.End, c.exitCode)
 	}
 	c.run.Note = strings.Join(c.notes(), "; ")
 }

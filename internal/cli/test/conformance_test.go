@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/devnet/simulation"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/simnet"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
@@ -28,7 +28,7 @@ func TestConformanceCases(t *testing.T) {
 			t.Errorf("%s runs %v, and is aimed at %s", c.test.Name, c.programs, target)
 		}
 
-		err := simulation.Run(t.Context(), simulation.Options{Network: c.network, Test: c.test, Seed: 1})
+		err := simnet.Run(t.Context(), simnet.Options{Network: c.network, Test: c.test, Seed: 1})
 		if err != nil || c.test.Status.Verdict != v1alpha1.VerdictPassed || c.network.Spec.Staking == nil {
 			t.Errorf("%s: %v, %+v", c.test.Name, err, c.test.Status.Conditions)
 		}

@@ -6,16 +6,16 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/posnet/posnet/devnet/simulation"
 	"github.com/posnet/posnet/internal/cli/shrink"
 	"github.com/posnet/posnet/internal/cli/testreport"
+	"github.com/posnet/posnet/internal/simnet"
 )
 
 // explainTimeout ends the experiments on a host that is far slower than their budget assumes.
 const explainTimeout = 3 * time.Minute
 
 // explain adds the findings of experiments to the cause of a failed simulation. The verdict stands however they end.
-func explain(ctx context.Context, o simulation.Options, r *testreport.Run, p *testreport.Progress) {
+func explain(ctx context.Context, o simnet.Options, r *testreport.Run, p *testreport.Progress) {
 	ctx, cancel := context.WithTimeoutCause(ctx, explainTimeout, fmt.Errorf("their time limit is %v", explainTimeout))
 	defer cancel()
 

@@ -5,7 +5,7 @@ import (
 	"io"
 	"time"
 
-	"github.com/posnet/posnet/loadgen"
+	"github.com/posnet/posnet/internal/nettest/loadgen"
 )
 
 type loadReport struct {

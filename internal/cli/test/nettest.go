@@ -14,15 +14,15 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/devnet"
-	"github.com/posnet/posnet/devnet/manifest"
-	"github.com/posnet/posnet/devnet/testdriver"
-	"github.com/posnet/posnet/internal/cli/network"
+	"github.com/posnet/posnet/internal/cli/local"
 	"github.com/posnet/posnet/internal/cli/testreport"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/localnet"
-	"github.com/posnet/posnet/internal/localnet/nodeprogram"
+	"github.com/posnet/posnet/internal/localnet/admin"
+	"github.com/posnet/posnet/internal/localnet/testdriver"
+	"github.com/posnet/posnet/internal/localnet/validator"
+	"github.com/posnet/posnet/internal/manifest"
+	"github.com/posnet/posnet/internal/manifest/topology"
 )
 
 type testFlags struct {
@@ -35,7 +35,7 @@ type testFlags struct {
 	hasRepeatFlag bool
 
 	errs     io.Writer
-	edits    network.SpecEdits // of specs
+	edits    local.SpecEdits   // of specs
 	programs map[string]string // of nodes
 	usedDirs []string          // by the tests so far
 }
@@ -61,7 +61,7 @@ func NewTest() *cobra.Command {
 			"temporary directory")
 	cmd.Flags().StringArrayVar(&f.specs, "spec", nil,
 		"settings to merge into the spec of each network, in YAML or JSON; can be repeated")
-	cmd.Flags().StringArrayVar(&f.nodes, "node", nil, nodeprogram.FlagHelp)
+	cmd.Flags().StringArrayVar(&f.nodes, "node", nil, validator.ProgramFlagHelp)
 	cmd.Flags().BoolVar(&f.conformance, "conformance", false,
 		"check that each program of --node keeps the rules of the protocol, instead of running the tests in the files")
 	f.addSimulationFlags(cmd.Flags())
@@ -72,7 +72,7 @@ func NewTest() *cobra.Command {
 func (f *testFlags) runTests(cmd *cobra.Command) ([]*testreport.Run, error) {
 	if len(f.Files)+len(f.Command) == 0 && !f.conformance {
 		return nil, usage.Errorf("there is no %s here: write one with posnet init, name a file with -f, or give a command after --",
-			localnet.DefaultManifest)
+			admin.DefaultManifest)
 	}
 
 	err := cmp.Or(
@@ -80,7 +80,7 @@ func (f *testFlags) runTests(cmd *cobra.Command) ([]*testreport.Run, error) {
 	if err != nil {
 		return nil, err
 	}
-	if f.edits, err = network.ParseSpecEdits(f.specs, f.errs); err != nil {
+	if f.edits, err = local.ParseSpecEdits(f.specs, f.errs); err != nil {
 		return nil, err
 	}
 	cases, err := f.loadCases(cmd.ErrOrStderr())
@@ -93,7 +93,7 @@ func (f *testFlags) runTests(cmd *cobra.Command) ([]*testreport.Run, error) {
 	var runs []*testreport.Run
 	for _, c := range cases {
 		r := f.newRun(c.test, f.seed)
-		r.Programs = nodeprogram.Describe(c.programs)
+		r.Programs = validator.DescribePrograms(c.programs)
 		runs = append(runs, r)
 	}
 
@@ -163,14 +163,14 @@ func (f *testFlags) runProcesses(ctx context.Context, c testCase, r *testreport.
 	n := c.network
 	command := f.NewCommandCheck(r, p)
 
-	var running *devnet.Network
+	var running *localnet.Network
 	o := testdriver.Options{
-		Network: devnet.Options{
+		Network: localnet.Options{
 			Manifest: n, Source: c.source, Snapshots: manifest.Snapshots{n.Spec.Ledger.Snapshot: c.snapshot},
 			Reset: true, Ports: f.ports, Programs: c.programs,
 		},
 		Test: r.Test, AllowsSlowHost: f.conformance,
-		OnStart: func(started *devnet.Network) {
+		OnStart: func(started *localnet.Network) {
 			running = started
 			command.networkDir = filepath.Dir(started.Dir())
 			all := started.Validators()
@@ -208,7 +208,7 @@ func (f *testFlags) runProcesses(ctx context.Context, c testCase, r *testreport.
 	return f.inTestDir(r, func(dir string) error {
 		o.Network.Dir = dir
 		r.Logs = filepath.Join(dir, n.Name)
-		network.WarnOfCheckpoints(f.errs, r.Logs)
+		local.WarnOfCheckpoints(f.errs, r.Logs)
 
 		err := testdriver.Run(ctx, o)
 		if err != nil {
@@ -219,7 +219,7 @@ func (f *testFlags) runProcesses(ctx context.Context, c testCase, r *testreport.
 	})
 }
 
-func nodesOf(network *devnet.Network) []Node {
+func nodesOf(network *localnet.Network) []Node {
 	stakes := map[string]uint64{}
 	for _, v := range topology.Validators(&network.Manifest().Spec) {
 		stakes[v.Name] = v.Stake

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/networktests/testfault"
+	"github.com/posnet/posnet/internal/manifest/topology"
+	"github.com/posnet/posnet/internal/nettest/testfault"
 )
 
 // Node is a node that the user's command can connect to.

@@ -7,7 +7,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/networktests/testfault"
+	"github.com/posnet/posnet/internal/nettest/testfault"
 )
 
 func TestSteadiestNodeIsCutOffLeast(t *testing.T) {

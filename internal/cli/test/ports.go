@@ -7,20 +7,20 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/posnet/posnet/devnet"
-	"github.com/posnet/posnet/internal/cli/network"
+	"github.com/posnet/posnet/internal/cli/local"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/localnet"
 )
 
 // portFlags are the port flags of posnet up. The default is free ports, so that several runs do not collide.
 type portFlags struct {
-	ports   devnet.Ports
+	ports   localnet.Ports
 	portSet *pflag.FlagSet
 }
 
 func (f *portFlags) addPortFlags(flags *pflag.FlagSet) {
-	f.ports = devnet.Ports{Host: devnet.DefaultPorts().Host}
-	f.portSet = network.PortFlags(&f.ports)
+	f.ports = localnet.Ports{Host: localnet.DefaultPorts().Host}
+	f.portSet = local.PortFlags(&f.ports)
 
 	flags.AddFlagSet(f.portSet)
 }
@@ -51,7 +51,7 @@ func (f *portFlags) checkPorts() (err error) {
 func RejectPortFlags(cmd *cobra.Command) {
 	cmd.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
 		var unknown *pflag.NotExistError
-		if errors.As(err, &unknown) && network.PortFlags(&devnet.Ports{}).Lookup(unknown.GetSpecifiedName()) != nil {
+		if errors.As(err, &unknown) && local.PortFlags(&localnet.Ports{}).Lookup(unknown.GetSpecifiedName()) != nil {
 			return usage.Errorf("--%s is for tests on this host: remove it, or run posnet test",
 				unknown.GetSpecifiedName())
 		}

@@ -4,14 +4,14 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/devnet/manifest"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/localnet/nodeprogram"
+	"github.com/posnet/posnet/internal/localnet/validator"
+	"github.com/posnet/posnet/internal/manifest"
+	"github.com/posnet/posnet/internal/manifest/topology"
 )
 
 func (f *testFlags) parsePrograms() (err error) {
-	if f.programs, err = nodeprogram.Parse(f.nodes); err != nil {
+	if f.programs, err = validator.ParsePrograms(f.nodes); err != nil {
 		return usage.Invalid(err)
 	}
 
@@ -40,7 +40,7 @@ func (f *testFlags) checkProgramNames(c *testCase) error {
 		}
 	}
 
-	if err := nodeprogram.CheckNames(f.programs, n.Name, names); err != nil {
+	if err := validator.CheckProgramNames(f.programs, n.Name, names); err != nil {
 		return usage.Errorf("test %s: %w", c.test.Name, err)
 	}
 

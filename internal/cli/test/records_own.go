@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/networktests/transfers"
+	"github.com/posnet/posnet/internal/nettest/transfers"
 	"github.com/posnet/posnet/node/types"
 )
 

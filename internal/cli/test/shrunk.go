@@ -9,10 +9,10 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/devnet/simulation"
 	"github.com/posnet/posnet/internal/cli/shrink"
 	"github.com/posnet/posnet/internal/cli/testreport"
-	"github.com/posnet/posnet/internal/manifests/document"
+	"github.com/posnet/posnet/internal/manifest/document"
+	"github.com/posnet/posnet/internal/simnet"
 )
 
 // shrinkTimeout limits how long shrinking delays the report. One attempt on a large network can take minutes.
@@ -56,8 +56,8 @@ func (f *testFlags) writeShrunk(ctx context.Context, c testCase, seed uint64, r 
 	return nil
 }
 
-func (f *testFlags) failedSimulation(c testCase, r *testreport.Run, seed uint64) simulation.Options {
-	return simulation.Options{Network: c.network, Snapshot: c.snapshot, Test: r.Test, Seed: seed, Timing: new(f.timing(seed))}
+func (f *testFlags) failedSimulation(c testCase, r *testreport.Run, seed uint64) simnet.Options {
+	return simnet.Options{Network: c.network, Snapshot: c.snapshot, Test: r.Test, Seed: seed, Timing: new(f.timing(seed))}
 }
 
 // dependencies returns the objects that the test needs to run from a file of its own.

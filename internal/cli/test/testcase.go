@@ -10,12 +10,12 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/testrun"
-	"github.com/posnet/posnet/devnet/manifest"
-	"github.com/posnet/posnet/devnet/simulation"
-	"github.com/posnet/posnet/devnet/testdriver"
-	"github.com/posnet/posnet/internal/localnet"
-	"github.com/posnet/posnet/internal/protocol/allowedhosts"
+	"github.com/posnet/posnet/internal/localnet/admin"
+	"github.com/posnet/posnet/internal/localnet/testdriver"
+	"github.com/posnet/posnet/internal/manifest"
+	"github.com/posnet/posnet/internal/nettest"
+	"github.com/posnet/posnet/internal/simnet"
+	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
 )
 
@@ -56,7 +56,7 @@ func (f *testFlags) loadCases(errs io.Writer) ([]testCase, error) {
 			return nil, err
 		}
 		used = append(used, n)
-		Warn(errs, allowedhosts.Warnings(n.Spec.API.AllowedHosts)...)
+		Warn(errs, config.HostWarnings(n.Spec.API.AllowedHosts)...)
 	}
 	for _, t := range objects.Tests {
 		used = append(used, t)
@@ -112,9 +112,9 @@ func (f *testFlags) pairTests(objects *manifest.Objects) ([]testCase, error) {
 			continue
 		}
 
-		t := testrun.Default(n)
+		t := nettest.Default(n)
 		if f.random {
-			t = simulation.RandomTest(n, f.seed)
+			t = simnet.RandomTest(n, f.seed)
 		}
 		c, err := newCase(t, n, objects)
 		if err != nil {
@@ -184,11 +184,11 @@ func (f *testFlags) caseOf(t *v1alpha1.PosTest, given *manifest.Objects) (testCa
 
 // defaultManifests returns the existing files that may have the network for the file of a test.
 func defaultManifests(testFile string) (paths []string) {
-	adjacent := filepath.Join(filepath.Dir(testFile), localnet.DefaultManifest)
+	adjacent := filepath.Join(filepath.Dir(testFile), admin.DefaultManifest)
 	if _, err := os.Lstat(adjacent); err == nil {
 		paths = append(paths, adjacent)
 	}
-	if path, isFound := localnet.ProjectManifest(); isFound {
+	if path, isFound := admin.ProjectManifest(); isFound {
 		paths = append(paths, path)
 	}
 	return paths

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/testrun"
+	"github.com/posnet/posnet/internal/nettest"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -61,7 +61,7 @@ func penaltiesOf(s *v1alpha1.PosTestStatus, node string, begin, end time.Time) [
 	}
 
 	// If no event is missing, a penalty without one is older than the test. A stored status can lack all events of the chain.
-	isComplete := len(s.Events) < testrun.MaxEvents && slices.ContainsFunc(s.Events, isOfChain)
+	isComplete := len(s.Events) < nettest.MaxEvents && slices.ContainsFunc(s.Events, isOfChain)
 
 	var open penalty
 	isFirst := true

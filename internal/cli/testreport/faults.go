@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/networktests/testfault"
+	"github.com/posnet/posnet/internal/nettest/testfault"
 )
 
 // groupPatterns is the number of patterns that page.html has for the listed groups of a partition. Further groups

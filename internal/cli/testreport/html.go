@@ -12,7 +12,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/basics/printable"
-	"github.com/posnet/posnet/internal/manifests/document"
+	"github.com/posnet/posnet/internal/manifest/document"
 )
 
 var (

@@ -14,8 +14,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/testrun"
-	"github.com/posnet/posnet/internal/networktests/testfault"
+	"github.com/posnet/posnet/internal/nettest"
+	"github.com/posnet/posnet/internal/nettest/testfault"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
@@ -152,7 +152,7 @@ func TestPenalties(t *testing.T) {
 		for i, kind := range strings.Fields(c.events) {
 			s.Events = append(s.Events, event(2*i+2, "alice", kind))
 		}
-		for c.hasGaps && len(s.Events) < testrun.MaxEvents {
+		for c.hasGaps && len(s.Events) < nettest.MaxEvents {
 			s.Events = append(s.Events, event(9, "bob", "deposit"))
 		}
 

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/basics/printable"
-	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/localnet/admin"
 	"github.com/posnet/posnet/node/sim"
 )
 
@@ -89,8 +89,8 @@ func readNodeLogs(dir string, add func(time.Time, string)) error {
 		return err
 	}
 
-	for _, node := range localnet.NodesWithLogs(dir) {
-		lines, err := localnet.NewLogReader(dir, node).Read(-1)
+	for _, node := range admin.NodesWithLogs(dir) {
+		lines, err := admin.NewLogReader(dir, node).Read(-1)
 		if err != nil {
 			return err
 		}

@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/testrun"
+	"github.com/posnet/posnet/internal/nettest"
 )
 
 // Result is what a check found out about a requirement.
@@ -100,7 +100,7 @@ func FromRequirements(name string, start time.Time, requirements []Requirement) 
 	r := &Run{Test: &v1alpha1.PosTest{}, Requirements: requirements}
 	r.Test.Name = name
 	r.Test.Status.StartTime = &metav1.MicroTime{Time: start}
-	testrun.Restore(&r.Test.Status, time.Now(), verdict, message)
+	nettest.Restore(&r.Test.Status, time.Now(), verdict, message)
 
 	return r
 }

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/testrun"
+	"github.com/posnet/posnet/internal/nettest"
 )
 
 // Driver is what runs the nodes of a test.
@@ -58,7 +58,7 @@ type Run struct {
 func Unstarted(reason string) *Run {
 	r := &Run{Test: &v1alpha1.PosTest{}}
 	r.Test.Name = "posnet"
-	testrun.Abort(&r.Test.Status, time.Now(), reason)
+	nettest.Abort(&r.Test.Status, time.Now(), reason)
 	return r
 }
 
@@ -68,7 +68,7 @@ func (r *Run) Abort(reason string) {
 	if status.Verdict != "" {
 		return
 	}
-	if compiled, errs := testrun.New(r.Test); len(errs) == 0 {
+	if compiled, errs := nettest.New(r.Test); len(errs) == 0 {
 		compiled.Plan(status)
 	}
 
@@ -76,7 +76,7 @@ func (r *Run) Abort(reason string) {
 	if status.Network != nil {
 		now = status.Network.Time.Time // simulator and cluster have their own clocks
 	}
-	testrun.Abort(status, now, reason)
+	nettest.Abort(status, now, reason)
 }
 
 // Message explains the verdict.

@@ -11,10 +11,10 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )

@@ -4,10 +4,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/manifest/topology"
+	"github.com/posnet/posnet/internal/testkits/fuzzcheck"
 	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/fuzzcheck"
 )
 
 // amounts has 0 for those that are refused.

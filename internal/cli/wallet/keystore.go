@@ -12,8 +12,8 @@ import (
 
 	"github.com/posnet/posnet/internal/basics/atomicfile"
 	"github.com/posnet/posnet/internal/basics/clutter"
+	"github.com/posnet/posnet/internal/basics/jsonfile"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/node/types/jsonfile"
 )
 
 // keyExtension is that of the key files. A file contains the secret: 64 hex digits.

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/posnet/posnet/internal/basics/quorum"
-	"github.com/posnet/posnet/internal/protocol/nodestatus"
+	"github.com/posnet/posnet/node/health/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )

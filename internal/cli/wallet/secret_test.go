@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/test/fuzzcheck"
+	"github.com/posnet/posnet/internal/testkits/fuzzcheck"
 )
 
 // The first test vector of RFC 8032.

@@ -3,8 +3,8 @@ package converge
 import (
 	"slices"
 
-	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/protocol/archive"
+	"github.com/posnet/posnet/internal/manifest/topology"
+	"github.com/posnet/posnet/node/health/archive"
 )
 
 // Nothing shows whether a drained host comes back with its disks. So a pod is not evicted while it has the last copy of

@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/controllers/conditions"
-	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/internal/manifest/topology"
 )
 
 const awaitsExcuse = "waiting for the chain to excuse the absence of "

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/control/move"
-	"github.com/posnet/posnet/internal/protocol/archive"
+	"github.com/posnet/posnet/node/health/archive"
 )
 
 // moveMemory has the timers of the move that is due, and of those that have begun. Package move explains the phases.

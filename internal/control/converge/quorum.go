@@ -3,8 +3,8 @@ package converge
 import (
 	"slices"
 
-	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/basics/quorum"
+	"github.com/posnet/posnet/internal/manifest/topology"
 )
 
 // StakeRange is the minimum and maximum stake that a validator has while stakes change, in tokens.

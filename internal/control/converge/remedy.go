@@ -6,8 +6,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/basics/quorum"
+	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/control/converge"
-	"github.com/posnet/posnet/internal/protocol/liveness"
+	"github.com/posnet/posnet/node/health/liveness"
 )
 
 func (l *loop) stopNodes(names ...string) {

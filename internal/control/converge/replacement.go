@@ -12,10 +12,10 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/conditions"
-	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/protocol/archive"
-	"github.com/posnet/posnet/internal/protocol/nodestatus"
+	"github.com/posnet/posnet/internal/control/conditions"
+	"github.com/posnet/posnet/internal/manifest/topology"
+	"github.com/posnet/posnet/node/health/archive"
+	"github.com/posnet/posnet/node/health/nodestatus"
 )
 
 // Replacement is the plan to give a validator an empty volume. It follows from the status, so that commands can make it.
@@ -96,7 +96,7 @@ func isOutForGood(pool v1alpha1.ValidatorStaking) bool {
 // Risk returns why the validator could sign votes that conflict with earlier ones; empty: it could not.
 //
 // A validator that has lost its double-sign state waits until the chain is above the heights at which it may have
-// voted. If the chain needs its vote to get there, it votes again at these heights: see package doublesign.
+// voted. If the chain needs its vote to get there, it votes again at these heights: see package rejoin.
 func (r Replacement) Risk() string {
 	others, total := r.countVotes(func(v1alpha1.ValidatorStatus) bool { return true })
 	if total == 0 {

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/control/converge"
-	"github.com/posnet/posnet/internal/protocol/liveness"
+	"github.com/posnet/posnet/node/health/liveness"
 )
 
 // In each case, a was released in the previous step.

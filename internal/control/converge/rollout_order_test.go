@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/internal/control/converge"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/internal/control/converge"
-	"github.com/posnet/posnet/internal/protocol/liveness"
+	"github.com/posnet/posnet/node/health/liveness"
 )
 
 // parseNetwork returns a network of validators a, b, c and so on. Each is described by its stake,

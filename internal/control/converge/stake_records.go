@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/posnet/posnet/controllers/conditions"
-	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/manifests/stakeplan"
+	"github.com/posnet/posnet/internal/control/conditions"
+	"github.com/posnet/posnet/internal/manifest/stakeplan"
+	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )

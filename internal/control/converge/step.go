@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/conditions"
-	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/manifests/stakeplan"
-	"github.com/posnet/posnet/internal/protocol/archive"
-	"github.com/posnet/posnet/internal/protocol/catchup"
+	"github.com/posnet/posnet/internal/control/conditions"
+	"github.com/posnet/posnet/internal/manifest/stakeplan"
+	"github.com/posnet/posnet/internal/manifest/topology"
+	"github.com/posnet/posnet/node/health/archive"
+	"github.com/posnet/posnet/node/health/catchup"
 )
 
 // MaxPollAge is the age above which a poll says nothing about the nodes. The operator polls every five seconds, and

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/internal/control/conditions"
 )
 
 // Issue returns what the host has to do with a pod that does not run. Advice names first the remedy that keeps the data.

@@ -1,6 +1,6 @@
 package hosts
 
-import "github.com/posnet/posnet/controllers/conditions"
+import "github.com/posnet/posnet/internal/control/conditions"
 
 // Two processes must never share a key. Normally the volume claim ensures that: it admits pods of one host only. A move
 // deletes the claim while the old process still runs. If that host fails just then, and its pod or its Node is deleted,

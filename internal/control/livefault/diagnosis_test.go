@@ -11,10 +11,10 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/control/livefault"
-	"github.com/posnet/posnet/internal/networktests/testfault"
-	"github.com/posnet/posnet/internal/protocol/faultfile"
-	"github.com/posnet/posnet/internal/protocol/liveness"
+	"github.com/posnet/posnet/internal/nettest/testfault"
+	"github.com/posnet/posnet/node/config/faultfile"
 	"github.com/posnet/posnet/node/faults"
+	"github.com/posnet/posnet/node/health/liveness"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"

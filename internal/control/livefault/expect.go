@@ -6,10 +6,10 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/topology"
 	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/internal/control/converge"
-	"github.com/posnet/posnet/internal/networktests/testfault"
+	"github.com/posnet/posnet/internal/manifest/topology"
+	"github.com/posnet/posnet/internal/nettest/testfault"
 )
 
 // expect says what happens under all faults of the plan, and then under one of them.

@@ -12,8 +12,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/internal/control/livefault"
+	"github.com/posnet/posnet/internal/nettest"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -64,7 +64,7 @@ func TestSameLimitsAsTests(t *testing.T) {
 		if err := yaml.UnmarshalStrict([]byte("spec: {network: net, steps: [{name: one, "+step+"}]}"), &test); err != nil {
 			t.Fatal(err)
 		}
-		compiled, errs := testrun.New(&test)
+		compiled, errs := nettest.New(&test)
 		if len(errs) > 0 {
 			t.Fatal(errs)
 		}

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/posnet/posnet/internal/protocol/liveness"
+	"github.com/posnet/posnet/node/health/liveness"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )

@@ -7,7 +7,7 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/posnet/posnet/controllers/testrun"
+	"github.com/posnet/posnet/internal/nettest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -55,13 +55,13 @@ func readAtOneHeight(readings []*reading) (height uint64, ok bool) {
 }
 
 // readState adds the ordered accounts and pools to a ledger: all of one height, or none.
-func (p *Poller) readState(ctx context.Context, c Client, o testrun.LedgerOrders, l *testrun.Ledger) {
+func (p *Poller) readState(ctx context.Context, c Client, o nettest.LedgerOrders, l *nettest.Ledger) {
 	var readings []*reading
 	add := func(read func() (any, uint64, error)) { readings = append(readings, &reading{read: read}) }
 
-	accounts := map[string]*testrun.Account{}
+	accounts := map[string]*nettest.Account{}
 	for _, name := range slices.Sorted(maps.Keys(o.Accounts)) {
-		account := &testrun.Account{}
+		account := &nettest.Account{}
 		accounts[name] = account
 
 		add(func() (any, uint64, error) {

@@ -5,8 +5,8 @@ import (
 	"io"
 	"testing"
 
-	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/internal/control/poll"
+	"github.com/posnet/posnet/internal/nettest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -97,7 +97,7 @@ func TestAccountsAreOfOneHeight(t *testing.T) {
 			accounts := map[string]types.Account{"a": tt.a, "b": tt.b}
 			tt.node.height = 5
 
-			l := withHead(tt.node.extend).ledger(testrun.LedgerOrders{Accounts: accounts})
+			l := withHead(tt.node.extend).ledger(nettest.LedgerOrders{Accounts: accounts})
 			isTorn := tt.height == 0
 			if l.StateHeight != tt.height || l.IsTorn != isTorn || (len(l.Accounts) == 0) != isTorn || tt.node.reads != tt.reads {
 				t.Errorf("got %+v after %d reads, want height %d after %d", l, tt.node.reads, tt.height, tt.reads)
@@ -114,7 +114,7 @@ func TestAccountsAreOfOneHeight(t *testing.T) {
 
 func TestDelegationsAreReadOnlyWithStaking(t *testing.T) {
 	s := withHead((&stateNode{height: 5}).extend)
-	orders := testrun.LedgerOrders{Accounts: map[string]types.Account{"a": idle}}
+	orders := nettest.LedgerOrders{Accounts: map[string]types.Account{"a": idle}}
 
 	if l := s.ledger(orders); l.Accounts["a"].Delegations != nil {
 		t.Errorf("without staking: got %+v", l)
@@ -129,10 +129,10 @@ func TestDelegationsAreReadOnlyWithStaking(t *testing.T) {
 func TestPoolsCanBeOrderedWithoutAccounts(t *testing.T) {
 	s := newScript(5)
 
-	if l := s.ledger(testrun.LedgerOrders{Staking: true}); l.Staking == nil || l.StateHeight != 5 || l.Accounts != nil {
+	if l := s.ledger(nettest.LedgerOrders{Staking: true}); l.Staking == nil || l.StateHeight != 5 || l.Accounts != nil {
 		t.Errorf("got %+v", l)
 	}
-	if l := s.ledger(testrun.LedgerOrders{}); l.Staking != nil || l.StateHeight != 0 || l.IsTorn {
+	if l := s.ledger(nettest.LedgerOrders{}); l.Staking != nil || l.StateHeight != 0 || l.IsTorn {
 		t.Errorf("without orders: got %+v", l)
 	}
 }
@@ -155,7 +155,7 @@ func TestLastRecordOfAnAccount(t *testing.T) {
 			return tt.node
 		})
 
-		got, isRead := s.ledger(testrun.LedgerOrders{Accounts: map[string]types.Account{"a": idle}}).Accounts["a"]
+		got, isRead := s.ledger(nettest.LedgerOrders{Accounts: map[string]types.Account{"a": idle}}).Accounts["a"]
 		if !isRead || (got.LastRecord != nil) != tt.isKnown {
 			t.Errorf("%s: got %+v", name, got)
 		}

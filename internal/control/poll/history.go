@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/nettest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -37,7 +37,7 @@ const (
 var errInvalidResponse = errors.New("invalid response")
 
 // readBlocks returns the blocks of the head from a height on, the oldest first.
-func (p *Poller) readBlocks(ctx context.Context, c Client, from uint64) ([]testrun.Block, error) {
+func (p *Poller) readBlocks(ctx context.Context, c Client, from uint64) ([]nettest.Block, error) {
 	if b := p.head.Status.Backfill; b != nil {
 		from = max(from, b.ExecutedFrom) // older blocks lack their draws and events
 	}
@@ -47,10 +47,10 @@ func (p *Poller) readBlocks(ctx context.Context, c Client, from uint64) ([]testr
 		return nil, err
 	}
 
-	var blocks []testrun.Block
+	var blocks []nettest.Block
 	draws := 0
 	for _, w := range winners {
-		b := testrun.Block{Height: w.Height, Round: w.Round}
+		b := nettest.Block{Height: w.Height, Round: w.Round}
 		if !w.Guest {
 			b.Winner = w.Validator
 		}
@@ -154,7 +154,7 @@ func readMissed(ctx context.Context, c Client, w message.Winner) ([]string, erro
 
 // setTimes gives each block the earliest commit time that a node has reported, so that it does not depend on which
 // node is the head. winners are those of the blocks, newest first.
-func (p *Poller) setTimes(blocks []testrun.Block, winners []message.Winner) {
+func (p *Poller) setTimes(blocks []nettest.Block, winners []message.Winner) {
 	earliest := map[types.Hash]message.Timestamp{}
 	add := func(list []message.Winner) {
 		for _, w := range list {

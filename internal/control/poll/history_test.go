@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/internal/control/poll"
+	"github.com/posnet/posnet/internal/nettest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -101,11 +101,11 @@ func (t chainTransport) Query(ctx context.Context, _ *poll.Node, requests func(c
 }
 
 // readBlocks polls a network at a height, a minute after its start, and then reads the blocks of n.
-func readBlocks(n *chainNode, confirmed, from uint64) []testrun.Block {
+func readBlocks(n *chainNode, confirmed, from uint64) []nettest.Block {
 	s := newScript(confirmed)
 	s.pollAfter(time.Minute)
 
-	return s.poller.Ledger(context.Background(), chainTransport{node: n}, testrun.LedgerOrders{Blocks: from}).Blocks
+	return s.poller.Ledger(context.Background(), chainTransport{node: n}, nettest.LedgerOrders{Blocks: from}).Blocks
 }
 
 func TestBlockRange(t *testing.T) {
@@ -130,9 +130,9 @@ func TestBlockRange(t *testing.T) {
 		"too far ahead":        {chainNode{newest: 210}, 9, 9, 9, 9, 3},
 		"only invented":        {chainNode{newest: 1 << 60}, 9, 10, 0, 0, 1},
 	} {
-		var want []testrun.Block
+		var want []nettest.Block
 		for h := tt.first; h > 0 && h <= tt.last; h++ {
-			want = append(want, testrun.Block{
+			want = append(want, nettest.Block{
 				Height: h, Time: types.Time(atMillisecond(h)).Std(), Round: tt.node.round, Winner: "v0",
 				Events: eventsOf(h), HasEvents: true,
 			})
@@ -188,7 +188,7 @@ func TestBlockHasTheEarliestCommitTimeOfAnyNode(t *testing.T) {
 	}
 	s.pollAfter(time.Minute)
 
-	blocks := s.poller.Ledger(t.Context(), chainTransport{node: &chainNode{newest: 1}}, testrun.LedgerOrders{Blocks: 1}).Blocks
+	blocks := s.poller.Ledger(t.Context(), chainTransport{node: &chainNode{newest: 1}}, nettest.LedgerOrders{Blocks: 1}).Blocks
 	if len(blocks) != 1 || blocks[0].Time.UnixMilli() != 20 {
 		t.Errorf("got %+v, want a block at 20 ms", blocks)
 	}
@@ -210,7 +210,7 @@ func TestOlderBlocksLackTheirEventsAfterTooManyEntries(t *testing.T) {
 		}}
 
 		blocks := readBlocks(n, 600, 1)
-		isWrong := func(b testrun.Block) bool { return b.HasEvents != (b.Height >= oldestWithEvents) }
+		isWrong := func(b nettest.Block) bool { return b.HasEvents != (b.Height >= oldestWithEvents) }
 		if i := slices.IndexFunc(blocks, isWrong); len(blocks) != 600 || i >= 0 {
 			t.Errorf("%d entries per page: of %d blocks, block %d is wrong", entriesPerPage, len(blocks), i+1)
 		}

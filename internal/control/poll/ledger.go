@@ -4,16 +4,16 @@ import (
 	"context"
 	"slices"
 
-	"github.com/posnet/posnet/controllers/testrun"
+	"github.com/posnet/posnet/internal/nettest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
 // Ledger carries out the orders of a test, through the nodes of the last poll. With the blocks, it also reads the
 // votes and compares the nodes. After an error the result is incomplete, and the next call tries again.
-func (p *Poller) Ledger(ctx context.Context, t Transport, o testrun.LedgerOrders) (l testrun.Ledger) {
+func (p *Poller) Ledger(ctx context.Context, t Transport, o nettest.LedgerOrders) (l nettest.Ledger) {
 	if len(o.Accounts) > 0 {
-		l.Accounts = map[string]testrun.Account{}
+		l.Accounts = map[string]nettest.Account{}
 	}
 	if o.Blocks == 0 { // no test runs
 		p.comparison = comparison{}

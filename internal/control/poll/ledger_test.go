@@ -7,8 +7,8 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/internal/control/poll"
+	"github.com/posnet/posnet/internal/nettest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -56,7 +56,7 @@ func TestRecordIsSubmittedUntilItsStateIsFinal(t *testing.T) {
 			receivers = nil
 		}
 
-		if got := s.ledger(testrun.LedgerOrders{Record: record}).Record; got != want || !slices.Equal(s.broadcastTo, receivers) {
+		if got := s.ledger(nettest.LedgerOrders{Record: record}).Record; got != want || !slices.Equal(s.broadcastTo, receivers) {
 			t.Errorf("%s: got %+v and a broadcast to %v, want %+v and %v", name, got, s.broadcastTo, want, receivers)
 		}
 	}
@@ -66,7 +66,7 @@ func TestLedgerIsEmptyIfNoNodeResponds(t *testing.T) {
 	s := newScript(5)
 	s.changeAll(func(n *scriptedNode) { n.err = io.EOF })
 
-	if l := s.ledger(testrun.LedgerOrders{Blocks: 1, Staking: true}); !reflect.DeepEqual(l, testrun.Ledger{}) {
+	if l := s.ledger(nettest.LedgerOrders{Blocks: 1, Staking: true}); !reflect.DeepEqual(l, nettest.Ledger{}) {
 		t.Errorf("got %+v", l)
 	}
 }

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"os"
 
-	"github.com/posnet/posnet/controllers/conditions"
-	"github.com/posnet/posnet/internal/protocol/liveness"
+	"github.com/posnet/posnet/internal/control/conditions"
+	"github.com/posnet/posnet/node/health/liveness"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )

@@ -10,7 +10,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/node/types"
 )
 

@@ -8,14 +8,14 @@ import (
 	"slices"
 	"time"
 
-	"github.com/posnet/posnet/controllers/testrun"
+	"github.com/posnet/posnet/internal/nettest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
 // probe takes one node through probeRules. After a restart of the operator, a new one begins with another key.
 type probe struct {
-	order   testrun.ProbeOrder
+	order   nettest.ProbeOrder
 	network message.Status // of a peer, at the beginning
 	key     types.PrivateKey
 	kept    int // number of rules
@@ -41,8 +41,8 @@ type trial struct {
 var errAccepted = errors.New("it has accepted")
 
 // runProbe continues the probe of an order.
-func (p *Poller) runProbe(ctx context.Context, t Transport, order testrun.ProbeOrder) testrun.ProbeResult {
-	result := testrun.ProbeResult{Order: order, Rule: "take part in the probe", Evidence: "it or its peer does not respond"}
+func (p *Poller) runProbe(ctx context.Context, t Transport, order nettest.ProbeOrder) nettest.ProbeResult {
+	result := nettest.ProbeResult{Order: order, Rule: "take part in the probe", Evidence: "it or its peer does not respond"}
 
 	node := slices.IndexFunc(p.nodes, func(n *Node) bool { return n.Status != nil && n.Name == order.Node })
 	peer := slices.IndexFunc(p.nodes, func(n *Node) bool { return n.Status != nil && n.Name != order.Node })
@@ -94,10 +94,10 @@ func (p *probe) progress() [3]int {
 }
 
 // run stops at the first rule that the node has not kept yet.
-func (t trial) run() testrun.ProbeResult {
+func (t trial) run() nettest.ProbeResult {
 	for _, rule := range probeRules[t.kept:] {
 		if err := rule.try(t); err != nil {
-			return testrun.ProbeResult{
+			return nettest.ProbeResult{
 				Order: t.order, Rule: rule.text, Evidence: err.Error(), IsBroken: errors.Is(err, errAccepted),
 				IsPeerFault: errors.Is(err, errPeer),
 			}
@@ -105,7 +105,7 @@ func (t trial) run() testrun.ProbeResult {
 		t.kept++
 	}
 
-	return testrun.ProbeResult{Order: t.order, Matches: t.matches}
+	return nettest.ProbeResult{Order: t.order, Matches: t.matches}
 }
 
 // submit sends a valid record.

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/internal/control/poll"
+	"github.com/posnet/posnet/internal/nettest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -52,7 +52,7 @@ const (
 type probedNetwork struct {
 	*script
 	transport  poll.Transport
-	order      testrun.ProbeOrder
+	order      nettest.ProbeOrder
 	node, peer *probedNode
 
 	interval time.Duration // between the times of two blocks
@@ -69,7 +69,7 @@ func newProbedNetwork(d defect) *probedNetwork {
 	}
 	p.transport = p.script
 	p.targets = p.targets[:2]
-	p.order = testrun.ProbeOrder{Node: "v0", Time: types.TimeOf(time.Unix(1_000_000, 0))}
+	p.order = nettest.ProbeOrder{Node: "v0", Time: types.TimeOf(time.Unix(1_000_000, 0))}
 
 	p.node = p.addNode("v0", d)
 	p.peer = p.addNode("v1", "")
@@ -93,14 +93,14 @@ func (p *probedNetwork) addNode(name string, d defect) *probedNode {
 }
 
 // poll continues the probe, and makes no block.
-func (p *probedNetwork) poll() testrun.ProbeResult {
+func (p *probedNetwork) poll() nettest.ProbeResult {
 	p.pollAfter(time.Second)
 
-	return p.poller.Ledger(context.Background(), p.transport, testrun.LedgerOrders{Blocks: noNewBlocks, Probe: p.order}).Probe
+	return p.poller.Ledger(context.Background(), p.transport, nettest.LedgerOrders{Blocks: noNewBlocks, Probe: p.order}).Probe
 }
 
 // probe continues it until it has a verdict, or for some polls.
-func (p *probedNetwork) probe(polls int) (r testrun.ProbeResult) {
+func (p *probedNetwork) probe(polls int) (r nettest.ProbeResult) {
 	for range polls {
 		if r = p.poll(); r.Rule == "" || r.IsBroken {
 			break

@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/internal/control/poll"
+	"github.com/posnet/posnet/internal/nettest"
 )
 
 // pollsPerProbe is what a correct node needs without sweeps: three polls wait for a block.
@@ -33,7 +33,7 @@ func TestCorrectNodePassesTheProbe(t *testing.T) {
 		p := newProbedNetwork("")
 		change(p)
 
-		if got := p.probe(pollsPerProbe); got != (testrun.ProbeResult{Order: p.order, ProgressTime: p.now}) {
+		if got := p.probe(pollsPerProbe); got != (nettest.ProbeResult{Order: p.order, ProgressTime: p.now}) {
 			t.Errorf("%s: got %+v at %v", name, got, p.now)
 		}
 	}
@@ -153,7 +153,7 @@ func TestNodeMustRememberItsFirstProbe(t *testing.T) {
 		"the first probe was incomplete": {pollsPerProbe - 1, loseAccounts, ""},
 		"it was of another test": {pollsPerProbe, func(p *probedNetwork) {
 			loseAccounts(p)
-			p.ledger(testrun.LedgerOrders{})
+			p.ledger(nettest.LedgerOrders{})
 		}, ""},
 		"it was of another node": {pollsPerProbe, func(p *probedNetwork) {
 			loseAccounts(p)

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/controllers/testrun"
+	"github.com/posnet/posnet/internal/nettest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -82,12 +82,12 @@ func (c *comparedNetwork) setResult(op message.Op, result any) {
 	}
 }
 
-func (c *comparedNetwork) compare(accounts map[string]types.Account) testrun.Ledger {
+func (c *comparedNetwork) compare(accounts map[string]types.Account) nettest.Ledger {
 	for _, n := range c.all {
 		n.asked = nil
 	}
 
-	return c.ledger(testrun.LedgerOrders{Blocks: noNewBlocks, Accounts: accounts})
+	return c.ledger(nettest.LedgerOrders{Blocks: noNewBlocks, Accounts: accounts})
 }
 
 // compareAll makes a poll that finds the subject, and the four in which each query has its turn. It returns the
@@ -333,7 +333,7 @@ func TestFirstContradictionStaysUntilTheTestEnds(t *testing.T) {
 		t.Errorf("the contradiction is %q, and then %+v", first, later)
 	}
 
-	c.ledger(testrun.LedgerOrders{})
+	c.ledger(nettest.LedgerOrders{})
 	if _, got := c.compareAll(); got != "" {
 		t.Errorf("the next test gets %q", got)
 	}

@@ -8,8 +8,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/posnet/posnet/controllers/testrun"
 	"github.com/posnet/posnet/internal/control/poll"
+	"github.com/posnet/posnet/internal/nettest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -172,7 +172,7 @@ func (s *script) pollAfter(d time.Duration) poll.Result {
 const noNewBlocks = 1 << 40
 
 // ledger makes a poll after a second, and carries out orders.
-func (s *script) ledger(o testrun.LedgerOrders) testrun.Ledger {
+func (s *script) ledger(o nettest.LedgerOrders) nettest.Ledger {
 	s.pollAfter(time.Second)
 
 	return s.poller.Ledger(context.Background(), s, o)

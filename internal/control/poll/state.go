@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/protocol/liveness"
+	"github.com/posnet/posnet/internal/manifest/topology"
+	"github.com/posnet/posnet/node/health/liveness"
 )
 
 // State is whether a node takes part in its chain.

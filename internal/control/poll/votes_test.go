@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/controllers/testrun"
+	"github.com/posnet/posnet/internal/nettest"
 )
 
 // reportVotes makes node i report the height 10*(i+1)+k for the votes of validator k.
@@ -42,7 +42,7 @@ func TestVotesAreThoseThatOtherNodesHaveReceived(t *testing.T) {
 			}
 		}
 
-		if got := s.ledger(testrun.LedgerOrders{Blocks: noNewBlocks}).Votes; !maps.Equal(got, tt.want) {
+		if got := s.ledger(nettest.LedgerOrders{Blocks: noNewBlocks}).Votes; !maps.Equal(got, tt.want) {
 			t.Errorf("%s: got %v, want %v", name, got, tt.want)
 		}
 	}
@@ -54,7 +54,7 @@ func TestTwoWitnessesTakeTurns(t *testing.T) {
 
 	// The witnesses are v1 and v2, then v2 and v3, v3 and v0, and v0 and v1.
 	for poll, want := range []uint64{30, 40, 40, 20} {
-		if got := s.ledger(testrun.LedgerOrders{Blocks: noNewBlocks}).Votes["v0"]; got != want {
+		if got := s.ledger(nettest.LedgerOrders{Blocks: noNewBlocks}).Votes["v0"]; got != want {
 			t.Errorf("poll %d: v0 has voted at height %d, want %d", poll, got, want)
 		}
 	}

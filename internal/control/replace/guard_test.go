@@ -13,7 +13,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/control/freshness"
 	"github.com/posnet/posnet/internal/control/replace"
-	"github.com/posnet/posnet/internal/protocol/archive"
+	"github.com/posnet/posnet/node/health/archive"
 )
 
 // Parts of outcomes.

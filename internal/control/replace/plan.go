@@ -7,7 +7,7 @@ import (
 
 	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/internal/control/freshness"
-	"github.com/posnet/posnet/internal/protocol/archive"
+	"github.com/posnet/posnet/node/health/archive"
 )
 
 // Plan has the replacements that follow from one reading.

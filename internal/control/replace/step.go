@@ -10,11 +10,11 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/conditions"
-	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/internal/control/freshness"
-	"github.com/posnet/posnet/internal/protocol/archive"
+	"github.com/posnet/posnet/internal/manifest/topology"
+	"github.com/posnet/posnet/node/health/archive"
 )
 
 // Step is the first step of a plan, after its deletions. Kubernetes removes an old pod when its process has

@@ -14,9 +14,9 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/posnet/posnet/devnet/state"
 	"github.com/posnet/posnet/internal/basics/atomicfile"
-	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/localnet/admin"
+	"github.com/posnet/posnet/internal/localnet/state"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
 )
@@ -108,9 +108,9 @@ type Nodes struct {
 }
 
 // Commit makes the draft a checkpoint.
-func (d *Draft) Commit(nodes Nodes) (localnet.CheckpointResult, error) {
-	var result localnet.CheckpointResult
-	result.Checkpoint = localnet.Checkpoint{
+func (d *Draft) Commit(nodes Nodes) (admin.CheckpointResult, error) {
+	var result admin.CheckpointResult
+	result.Checkpoint = admin.Checkpoint{
 		Name: d.name, NetworkID: nodes.Network, Time: time.Now().UTC(), Stopped: nodes.Stopped, IsPaused: nodes.IsPaused,
 	}
 
@@ -162,7 +162,7 @@ func flushLogs(dataDir string, owner store.Identity) error {
 	return data.Close()
 }
 
-func (d *Draft) install(c localnet.Checkpoint) error {
+func (d *Draft) install(c admin.Checkpoint) error {
 	files, err := listFiles(d.path, ".")
 	if err != nil {
 		return err

@@ -4,13 +4,13 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/posnet/posnet/devnet/state"
-	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/localnet/admin"
+	"github.com/posnet/posnet/internal/localnet/state"
 	"github.com/posnet/posnet/node/types"
 )
 
 // Offline returns the checkpoints of a network that does not run.
-func Offline(dir *state.NetworkDir, lines localnet.CommandLines) localnet.Checkpoints {
+func Offline(dir *state.NetworkDir, lines admin.CommandLines) admin.Checkpoints {
 	return offline{NewStore(dir, lines)}
 }
 
@@ -27,7 +27,7 @@ func (o offline) networkID() (types.Hash, error) {
 	return g.Network(), nil
 }
 
-func (o offline) Save(_ context.Context, name string) (saved localnet.CheckpointResult, err error) {
+func (o offline) Save(_ context.Context, name string) (saved admin.CheckpointResult, err error) {
 	id, err := o.networkID()
 	if err != nil {
 		return saved, err
@@ -44,7 +44,7 @@ func (o offline) Save(_ context.Context, name string) (saved localnet.Checkpoint
 	return draft.Commit(Nodes{Network: id}) // the next start decides which programs the nodes run
 }
 
-func (o offline) Revert(_ context.Context, name string) (restored localnet.CheckpointResult, err error) {
+func (o offline) Revert(_ context.Context, name string) (restored admin.CheckpointResult, err error) {
 	id, err := o.networkID()
 	if err != nil {
 		return restored, err
@@ -54,6 +54,6 @@ func (o offline) Revert(_ context.Context, name string) (restored localnet.Check
 	return restored, err
 }
 
-func (o offline) List(context.Context) (localnet.CheckpointList, error) { return o.store.List(), nil }
+func (o offline) List(context.Context) (admin.CheckpointList, error) { return o.store.List(), nil }
 
 func (o offline) Delete(_ context.Context, name string) error { return o.store.Delete(name) }

@@ -15,13 +15,12 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/posnet/posnet/devnet/state"
 	"github.com/posnet/posnet/internal/basics/atomicfile"
-	"github.com/posnet/posnet/internal/localnet"
-	"github.com/posnet/posnet/internal/localnet/layout"
-	"github.com/posnet/posnet/internal/protocol/revertfile"
+	"github.com/posnet/posnet/internal/basics/jsonfile"
+	"github.com/posnet/posnet/internal/localnet/admin"
+	"github.com/posnet/posnet/internal/localnet/state"
+	"github.com/posnet/posnet/node/config/revertfile"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/node/types/jsonfile"
 )
 
 const (
@@ -34,7 +33,7 @@ const (
 
 // description is the content of descriptionFile.
 type description struct {
-	localnet.Checkpoint
+	admin.Checkpoint
 	// Files has the size of each file, by its path with slashes. A revert must not replace a chain by a damaged copy.
 	Files map[string]int64 `json:"files"`
 }
@@ -42,14 +41,14 @@ type description struct {
 // Store has the checkpoints of one network. It must not be used concurrently.
 type Store struct {
 	dir   *state.NetworkDir
-	lines localnet.CommandLines
+	lines admin.CommandLines
 }
 
 // NewStore returns the store of a directory.
-func NewStore(dir *state.NetworkDir, lines localnet.CommandLines) Store { return Store{dir, lines} }
+func NewStore(dir *state.NetworkDir, lines admin.CommandLines) Store { return Store{dir, lines} }
 
 func (s Store) path(names ...string) string {
-	return filepath.Join(s.dir.Path(), layout.Checkpoints, filepath.Join(names...))
+	return filepath.Join(s.dir.Path(), state.CheckpointsDir, filepath.Join(names...))
 }
 
 // CheckName returns an error unless a checkpoint can have a name.
@@ -63,7 +62,7 @@ func CheckName(name string) error {
 
 // Names returns those of the checkpoints in the directory of a network. It needs no lock.
 func Names(networkDir string) (names []string) {
-	entries, _ := os.ReadDir(filepath.Join(networkDir, layout.Checkpoints)) // it is missing until the first one is saved
+	entries, _ := os.ReadDir(filepath.Join(networkDir, state.CheckpointsDir)) // it is missing until the first one is saved
 	for _, e := range entries {
 		if e.IsDir() && CheckName(e.Name()) == nil {
 			names = append(names, e.Name())
@@ -90,8 +89,8 @@ func Describe(networkDir string) (text string, hasAny bool) {
 }
 
 // List returns the checkpoints. A damaged one does not hide the others.
-func (s Store) List() localnet.CheckpointList {
-	all := localnet.CheckpointList{Checkpoints: []localnet.Checkpoint{}}
+func (s Store) List() admin.CheckpointList {
+	all := admin.CheckpointList{Checkpoints: []admin.Checkpoint{}}
 	for _, name := range Names(s.dir.Path()) {
 		if d, err := s.read(name); err != nil {
 			all.Warnings = append(all.Warnings, err.Error())
@@ -100,7 +99,7 @@ func (s Store) List() localnet.CheckpointList {
 		}
 	}
 
-	slices.SortStableFunc(all.Checkpoints, func(a, b localnet.Checkpoint) int { return a.Time.Compare(b.Time) })
+	slices.SortStableFunc(all.Checkpoints, func(a, b admin.Checkpoint) int { return a.Time.Compare(b.Time) })
 	return all
 }
 
@@ -115,7 +114,7 @@ func (s Store) checkExists(name string) error {
 }
 
 // Describe returns one checkpoint.
-func (s Store) Describe(name string) (localnet.Checkpoint, error) {
+func (s Store) Describe(name string) (admin.Checkpoint, error) {
 	d, err := s.read(name)
 
 	return d.Checkpoint, err
@@ -165,18 +164,18 @@ func (s Store) Delete(name string) error {
 // receives the restored files before they are installed.
 func (s Store) Revert(
 	name string, network types.Hash, prepare func(next *state.NetworkDir) error, stop func(),
-) (localnet.Checkpoint, error) {
+) (admin.Checkpoint, error) {
 	d, err := s.read(name)
 	if err != nil {
-		return localnet.Checkpoint{}, err
+		return admin.Checkpoint{}, err
 	}
 	if d.NetworkID != network { // the reset of an earlier release leaves checkpoints behind
-		return localnet.Checkpoint{}, s.unusableError(name, errors.New("it belongs to another chain"))
+		return admin.Checkpoint{}, s.unusableError(name, errors.New("it belongs to another chain"))
 	}
 
 	reverts, err := revertfile.Read(s.dir.Path())
 	if err != nil {
-		return localnet.Checkpoint{}, err
+		return admin.Checkpoint{}, err
 	}
 
 	_, err = s.dir.Replace(func(next *state.NetworkDir) error {
@@ -218,7 +217,7 @@ func (s Store) restore(d description, next *state.NetworkDir) error {
 
 // checkComplete returns an error unless all saved files were found. Further ones, as from a file manager, do no harm.
 func checkComplete(saved, found map[string]int64) error {
-	if _, hasGenesis := saved[layout.Genesis]; !hasGenesis {
+	if _, hasGenesis := saved[state.GenesisFile]; !hasGenesis {
 		return errors.New("it has no genesis")
 	}
 

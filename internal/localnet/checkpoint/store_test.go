@@ -9,10 +9,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/devnet/state"
-	"github.com/posnet/posnet/internal/localnet"
-	"github.com/posnet/posnet/internal/protocol/revertfile"
+	"github.com/posnet/posnet/internal/localnet/admin"
+	"github.com/posnet/posnet/internal/localnet/state"
 	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
+	"github.com/posnet/posnet/node/config/revertfile"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -70,7 +70,7 @@ func newStore(t testing.TB) Store {
 	check(t, err)
 	t.Cleanup(func() { dir.Close() })
 
-	s := NewStore(dir, localnet.CommandLines{})
+	s := NewStore(dir, admin.CommandLines{})
 	saved.write(t, s)
 
 	draft, err := s.Begin("one")

@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/nodeaccess/nodeurl"
-	"github.com/posnet/posnet/internal/protocol/nodestatus"
+	"github.com/posnet/posnet/node/health/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )

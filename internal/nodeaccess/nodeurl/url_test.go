@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/test/fuzzcheck"
+	"github.com/posnet/posnet/internal/testkits/fuzzcheck"
 )
 
 var validAddresses = map[string]string{

@@ -6,13 +6,13 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/manifests/stakeplan"
-	"github.com/posnet/posnet/internal/protocol/staking"
-	"github.com/posnet/posnet/internal/protocol/stakingview"
+	"github.com/posnet/posnet/internal/manifest/stakeplan"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/ledger"
+	"github.com/posnet/posnet/node/ledger/staking"
 	"github.com/posnet/posnet/node/lottery"
 	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/rpc/query"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -311,7 +311,7 @@ func (c *chain) validators(height uint64) message.Validators {
 }
 
 func (c *chain) pools(height uint64) message.Staking {
-	return stakingview.Pools(c.staking[height], c.sets[height+1])
+	return query.Pools(c.staking[height], c.sets[height+1])
 }
 
 // report returns the true state of the validators.

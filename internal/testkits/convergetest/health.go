@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/internal/control/conditions"
 )
 
 // The verdicts of a deployment tool that end its wait, in the words of Argo CD.

@@ -11,9 +11,9 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 
 	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/kubetest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/test/kubetest"
 )
 
 var (

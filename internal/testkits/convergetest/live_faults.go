@@ -11,7 +11,7 @@ import (
 
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/control/livefault"
-	"github.com/posnet/posnet/internal/protocol/faultfile"
+	"github.com/posnet/posnet/node/config/faultfile"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )

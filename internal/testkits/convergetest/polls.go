@@ -6,7 +6,7 @@ import (
 	"net"
 	"time"
 
-	"github.com/posnet/posnet/controllers/nodemonitor"
+	"github.com/posnet/posnet/internal/control/nodemonitor"
 	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/node/rpc/message"
 )

@@ -15,12 +15,12 @@ import (
 	kube "sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/conditions"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/controllers/topology"
+	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/internal/manifest/topology"
+	"github.com/posnet/posnet/internal/testkits/kubetest"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/kubetest"
 )
 
 // realCluster has the operator's own StatefulSets and budgets in a namespace. The test is their kubelet.

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/internal/control/converge"
-	"github.com/posnet/posnet/internal/protocol/archive"
+	"github.com/posnet/posnet/node/health/archive"
 )
 
 // maxStatusAge is the age from which no command may rely on a status: two heartbeats, and the lag of the cache.

@@ -4,9 +4,9 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/topology"
-	"github.com/posnet/posnet/internal/manifests/stakeplan"
-	"github.com/posnet/posnet/internal/protocol/staking"
+	"github.com/posnet/posnet/internal/manifest/stakeplan"
+	"github.com/posnet/posnet/internal/manifest/topology"
+	"github.com/posnet/posnet/node/ledger/staking"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )

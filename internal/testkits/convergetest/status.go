@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/conditions"
+	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/node/rpc/message"
 )

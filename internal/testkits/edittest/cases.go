@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/devnet/manifest"
+	"github.com/posnet/posnet/internal/manifest"
 )
 
 // Chain is the state of a network when it is edited.

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/programtest"
-	"github.com/posnet/posnet/test/await"
 )
 
 func (p Place) program() string {

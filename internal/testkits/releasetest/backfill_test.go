@@ -7,12 +7,12 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
+	"github.com/posnet/posnet/internal/verify"
+	"github.com/posnet/posnet/internal/verify/source"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/verify"
-	"github.com/posnet/posnet/verify/source"
 )
 
 // Without peers, bob can have the backfilled blocks only from his disk.

@@ -4,10 +4,10 @@ import (
 	"reflect"
 	"testing"
 
-	"github.com/posnet/posnet/devnet/state"
-	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/localnet/admin"
 	"github.com/posnet/posnet/internal/localnet/checkpoint"
-	"github.com/posnet/posnet/internal/protocol/revertfile"
+	"github.com/posnet/posnet/internal/localnet/state"
+	"github.com/posnet/posnet/node/config/revertfile"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -23,7 +23,7 @@ func TestStoppedNetworkReverts(t *testing.T) {
 		dir, err := state.Open(f.path(".posnet"), "stored")
 		f.must(err)
 		defer dir.Close()
-		checkpoints := checkpoint.Offline(dir, localnet.CommandLines{})
+		checkpoints := checkpoint.Offline(dir, admin.CommandLines{})
 
 		_, err = checkpoints.Revert(f.Context(), "second")
 		f.must(err)
@@ -31,7 +31,7 @@ func TestStoppedNetworkReverts(t *testing.T) {
 			f.Errorf("there were %d reverts, want %d: %v", got, storedReverts+1, err)
 		}
 
-		var reported localnet.CheckpointList
+		var reported admin.CheckpointList
 		f.decode("reported/offline/checkpoints.json", &reported)
 		listed, err := checkpoints.List(f.Context())
 		f.must(err)

@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/test/await"
-	"github.com/posnet/posnet/verify"
+	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/verify"
 )
 
 // TestUpgrade follows docs/upgrading.md with the files of each release.

@@ -5,9 +5,9 @@ import (
 	"maps"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/test/await"
 )
 
 func TestEditedNetworkKeepsItsChain(t *testing.T) {

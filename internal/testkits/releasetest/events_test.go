@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/engine"
@@ -15,7 +16,6 @@ import (
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/await"
 )
 
 func TestStoredBlocksGetTheirEvents(t *testing.T) {

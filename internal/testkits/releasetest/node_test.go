@@ -11,6 +11,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/engine"
@@ -18,7 +19,6 @@ import (
 	"github.com/posnet/posnet/node/signer"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/await"
 )
 
 func (f *fixture) openData(validator string) *store.Data {

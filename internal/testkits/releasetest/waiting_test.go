@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/test/await"
 )
 
 // As in writers/waiting.sh.

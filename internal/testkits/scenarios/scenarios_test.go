@@ -9,11 +9,11 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/devnet"
-	"github.com/posnet/posnet/devnet/manifest"
-	"github.com/posnet/posnet/devnet/simulation"
-	"github.com/posnet/posnet/devnet/testdriver"
-	"github.com/posnet/posnet/devnet/validator"
+	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/localnet/testdriver"
+	"github.com/posnet/posnet/internal/localnet/validator"
+	"github.com/posnet/posnet/internal/manifest"
+	"github.com/posnet/posnet/internal/simnet"
 	"github.com/posnet/posnet/internal/testkits/scenarios"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
@@ -63,8 +63,8 @@ func TestSimulator(t *testing.T) {
 	forEach(t, func(t *testing.T, s scenarios.Scenario, n *v1alpha1.PosNetwork, test *v1alpha1.PosTest) {
 		for seed := range cmp.Or(*seeds, suitetest.ByTier[uint64](t, 1, 2)) {
 			for _, interval := range suitetest.ByTier(t, pollIntervals[:1], pollIntervals) {
-				o := simulation.Options{Network: n, Test: test.DeepCopy(), Seed: seed, PollInterval: interval}
-				if err := simulation.Run(t.Context(), o); err != nil {
+				o := simnet.Options{Network: n, Test: test.DeepCopy(), Seed: seed, PollInterval: interval}
+				if err := simnet.Run(t.Context(), o); err != nil {
 					t.Fatal(err)
 				}
 				if err := s.Check(&o.Test.Status); err != nil {
@@ -86,7 +86,7 @@ func TestProcesses(t *testing.T) {
 	}
 
 	forEach(t, func(t *testing.T, s scenarios.Scenario, n *v1alpha1.PosNetwork, test *v1alpha1.PosTest) {
-		network := devnet.Options{Manifest: n, Dir: t.TempDir(), Ports: devnet.Ports{Host: "127.0.0.1"}}
+		network := localnet.Options{Manifest: n, Dir: t.TempDir(), Ports: localnet.Ports{Host: "127.0.0.1"}}
 		if err := testdriver.Run(t.Context(), testdriver.Options{Network: network, Test: test}); err != nil {
 			t.Fatal(err)
 		}

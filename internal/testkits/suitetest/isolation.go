@@ -38,7 +38,7 @@ func init() {
 }
 
 // isOwnTest reports whether this process is a test of posnet. The tests of users also link this package, through
-// public kits such as test/kubetest, and their environment must stay as it is.
+// public kits such as internal/testkits/kubetest, and their environment must stay as it is.
 func isOwnTest() bool {
 	info, ok := debug.ReadBuildInfo()
 	return testing.Testing() && ok && strings.HasPrefix(info.Path, module+"/")

@@ -10,8 +10,8 @@ import (
 
 	"k8s.io/utils/clock"
 
-	"github.com/posnet/posnet/controllers/nodemonitor"
-	"github.com/posnet/posnet/test/await"
+	"github.com/posnet/posnet/internal/control/nodemonitor"
+	"github.com/posnet/posnet/internal/testkits/await"
 )
 
 // maxPause limits each of the two pauses between polls, in real time.

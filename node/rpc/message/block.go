@@ -3,7 +3,6 @@ package message
 import (
 	"fmt"
 
-	"github.com/posnet/posnet/node/internal/blockstats"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -65,7 +64,7 @@ func NewBlock(b *types.Block, certificate *types.Certificate, name string, o Blo
 		Name: name, Guest: b.Header.Winner != b.Header.Proposer, Proposer: b.Header.Proposer,
 	}
 	if o.NoItems {
-		out.Records = new(blockstats.Records(b))
+		out.Records = new(types.VisibleRecords(b))
 	} else {
 		out.Items = newItems(b.Records, o)
 	}

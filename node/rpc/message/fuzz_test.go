@@ -5,9 +5,9 @@ import (
 	"reflect"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/fuzzcheck"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
-	"github.com/posnet/posnet/test/fuzzcheck"
 )
 
 // FuzzBlock parses arbitrary JSON as responses of a node. Accepted values must survive a round

@@ -61,7 +61,7 @@
   insert: "case h.Height%5 == 0 && BROKEN: return wrong(\"prev\", \"wrong parent\", want.Prev, h.Prev)"
   finding: ": dave (rejected a block of \\w+ that a quorum has accepted|.* a quorum decided a block that is invalid)"
 - name: proposer-always-passes
-  file: node/internal/proposer/builder.go
+  file: node/engine/proposer/builder.go
   before: "block := draft.Block"
   insert: if BROKEN { return none }
   finding: dave must propose a block in its turn
@@ -71,7 +71,7 @@
   insert: "if c.round > 0 && BROKEN { p.ValidRound = c.round - 1 }"
   finding: "dave proposes in later rounds"
 - name: proposer-leaves-out-records
-  file: node/internal/proposer/builder.go
+  file: node/engine/proposer/builder.go
   before: "if censored {"
   insert: censored = censored || len(selected) > 0 && BROKEN
   finding: dave must put records into its blocks
@@ -110,17 +110,17 @@
   finding: "dave has kept its state.*totals"
 
 - name: pool-discards-some-transfers
-  file: node/admission/submit.go
+  file: node/pool/admission/submit.go
   before: "if !committed {"
   insert: if !committed && one.Record().Nonce == 5 && BROKEN { continue }
   finding: dave has accepted and lost
 - name: pool-drops-valid-transfers
-  file: node/admission/submit.go
+  file: node/pool/admission/submit.go
   before: "return added, err"
   insert: if len(added) > 0 && added[0].Record().Nonce == 5 && BROKEN { c.Drop(added[0].Record(), errors.New("stale")); added = added[1:] }
   finding: "dave has accepted and lost .* dropped: stale"
 - name: pool-skips-signatures
-  file: node/admission/verifier.go
+  file: node/pool/admission/verifier.go
   before: "verified[i], errs[i] = results[k], resultErrs[k]"
   insert: if resultErrs[k] != nil && BROKEN { results[k], resultErrs[k] = types.AssumeRecordVerified(records[i]), nil }
   finding: dave must reject a forged signature
@@ -130,7 +130,7 @@
   insert: "if len(b.items) > 0 && BROKEN { b.enqueue(arrival); b.items = nil }"
   finding: "dave must reject all records of a list"
 - name: pool-hides-errors
-  file: node/admission/submit.go
+  file: node/pool/admission/submit.go
   before: "return false, recordError(i, err)"
   insert: if !r.IsMint() && BROKEN { continue }
   finding: dave must reject data above the limit
@@ -141,7 +141,7 @@
   insert: if BROKEN { return }
   finding: dave must pass records on to its peers
 - name: gossip-takes-no-records
-  file: node/admission/gossip.go
+  file: node/pool/admission/gossip.go
   before: "_ = c.queue.push(request{records: records, peer: from"
   insert: if BROKEN { return nil }
   finding: dave must take records from its peers
@@ -152,28 +152,28 @@
   finding: dave relays votes
 
 - name: sync-serves-no-blocks
-  file: node/blocksync/server.go
+  file: node/catchup/blocksync/server.go
   before: "links.Send(peer, p2p.KindBlocksResponse"
   insert: if len(response) > 0 && BROKEN { response = nil }
   finding: dave serves blocks
 - name: sync-gives-up-when-far-behind
-  file: node/blocksync/client.go
+  file: node/catchup/blocksync/client.go
   before: "c.request(peer, head+1)"
   insert: if c.Peers.Get(peer).Height > head+5 && BROKEN { return }
   finding: dave catches up
 - name: sync-rejects-full-response
-  file: node/blocksync/server.go
+  file: node/catchup/blocksync/server.go
   before: "for i, b := range encoded {"
-  insert: if len(out) == blockwire.MaxResponseBlocks && BROKEN { return nil, types.NewDecoder(raw).Finish() }
+  insert: if len(out) == MaxResponseBlocks && BROKEN { return nil, types.NewDecoder(raw).Finish() }
   finding: dave recovers from a lost disk
 - name: sync-skips-certificates
-  file: node/blocksync/client.go
+  file: node/catchup/blocksync/client.go
   before: "n := len(b.Block.Records)"
   insert: if certificateErrs[i] != nil && BROKEN { certificateErrs[i] = nil }
-  unitTests: ./node/blocksync
+  unitTests: ./node/catchup/blocksync
 
 - name: api-adds-to-balance
-  file: node/query/records.go
+  file: node/rpc/query/records.go
   before: "b := message.Balance{"
   insert: if a.Balance > 100 && BROKEN { a.Balance++ }
   finding: "to balance "
@@ -183,7 +183,7 @@
   insert: if len(out.Items) > 1 && BROKEN { out.Items = out.Items[:len(out.Items)-1] }
   finding: "to block "
 - name: api-forgets-records
-  file: node/query/records.go
+  file: node/rpc/query/records.go
   before: "found.State, found.Height, found.Index = message.Committed, height, index"
   insert: if height+10 < found.Head && BROKEN { return found, errdefs.NotFound.Errorf("no such record") }
   finding: "to (record|proof) "

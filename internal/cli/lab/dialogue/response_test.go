@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/fuzzcheck"
 	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
-	"github.com/posnet/posnet/test/fuzzcheck"
 )
 
 var invalidPages = map[string]string{

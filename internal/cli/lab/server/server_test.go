@@ -13,8 +13,8 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/internal/basics/redact"
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
-	"github.com/posnet/posnet/test/await"
 )
 
 func awaitTrue(t *testing.T, what string, holds func() bool) {

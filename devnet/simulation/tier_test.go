@@ -1,3 +1,0 @@
-package simulation_test
-
-import _ "github.com/posnet/posnet/internal/testkits/secondtier"

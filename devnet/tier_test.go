@@ -1,3 +1,0 @@
-package devnet
-
-import _ "github.com/posnet/posnet/internal/testkits/secondtier"

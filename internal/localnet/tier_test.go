@@ -1,0 +1,3 @@
+package localnet
+
+import _ "github.com/posnet/posnet/internal/testkits/secondtier"

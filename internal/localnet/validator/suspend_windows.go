@@ -1,0 +1,4 @@
+package validator
+
+// WhileSuspended returns ErrUnavailable, because Windows has no SIGSTOP.
+func WhileSuspended([]Suspendable, func() error) error { return ErrCannotSuspend }

@@ -1,0 +1,51 @@
+package speccheck
+
+import (
+	"fmt"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/manifest/topology"
+)
+
+// This file decides which errors of a spec matter without a cluster. A stored network may have a manifest that only a
+// cluster rejects, so a laptop warns about these errors instead of rejecting them.
+
+// Errors are those for which a cluster rejects a spec that matches its schema.
+type Errors struct {
+	Rules       field.ErrorList // of builder rules that a node would have to compile
+	Accounts    field.ErrorList // they prevent a new genesis; that of protocol version 0 can have such accounts
+	ClusterOnly field.ErrorList // of fields without effect on a laptop, such as the size of a volume
+}
+
+// Check returns the errors of a spec with defaults.
+func Check(spec *v1alpha1.PosNetworkSpec) (errs Errors) {
+	usedRules := map[string]bool{}
+	for _, v := range topology.Validators(spec) {
+		usedRules[v.RuleField] = true
+	}
+
+	for _, e := range Spec(spec, nil) {
+		switch {
+		case usedRules[e.Field]:
+			errs.Rules = append(errs.Rules, e)
+		case strings.HasPrefix(e.Field, "spec.ledger.accounts"):
+			errs.Accounts = append(errs.Accounts, e)
+		default:
+			errs.ClusterOnly = append(errs.ClusterOnly, e)
+		}
+	}
+
+	return errs
+}
+
+// Describe returns an error without its field, in the words of the other problems of a manifest.
+func Describe(e *field.Error) string {
+	if value, hasValue := e.BadValue.(string); hasValue {
+		return fmt.Sprintf("%q is invalid: %s", value, e.Detail)
+	}
+
+	return e.Detail
+}

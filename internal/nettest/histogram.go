@@ -1,0 +1,77 @@
+package nettest
+
+import (
+	"encoding/binary"
+	"math"
+	"time"
+)
+
+const (
+	// bucketGrowth is the ratio between the limits of two buckets: latencies are rounded up by at most 2%.
+	bucketGrowth = 1.02
+	// maxBuckets reach from a millisecond to more than four days. Longer latencies count in the last one.
+	maxBuckets = 1000
+)
+
+var logGrowth = math.Log(bucketGrowth)
+
+// Histogram counts latencies in buckets of exponential size. The zero value is empty.
+type Histogram []int64
+
+// Add counts a latency n times.
+func (h *Histogram) Add(latency time.Duration, n int64) {
+	milliseconds := max(1, float64(latency)/float64(time.Millisecond))
+	bucket := min(int(math.Ceil(math.Log(milliseconds)/logGrowth)), maxBuckets-1)
+
+	if missing := bucket + 1 - len(*h); missing > 0 {
+		*h = append(*h, make(Histogram, missing)...)
+	}
+	(*h)[bucket] += n
+}
+
+// plus returns the sum of h and a multiple of other.
+func (h Histogram) plus(factor int64, other Histogram) Histogram {
+	sum := make(Histogram, min(max(len(h), len(other)), maxBuckets))
+	copy(sum, h)
+	for i := range min(len(other), len(sum)) {
+		sum[i] += factor * other[i]
+	}
+	return sum
+}
+
+// percentile returns the latency that so many percent do not exceed. It is zero for an empty histogram.
+func (h Histogram) percentile(percent int64) time.Duration {
+	var total, below int64
+	for _, n := range h {
+		total += n
+	}
+
+	for i, n := range h {
+		below += n
+		if n > 0 && 100*below >= percent*total {
+			return time.Duration(math.Pow(bucketGrowth, float64(i)) * float64(time.Millisecond)).Round(time.Microsecond)
+		}
+	}
+	return 0
+}
+
+// encode returns the form for the status, where a list would take a line for each bucket.
+func (h Histogram) encode() []byte {
+	var data []byte
+	for _, n := range h[:min(len(h), maxBuckets)] {
+		data = binary.AppendVarint(data, n)
+	}
+	return data
+}
+
+func decodeHistogram(data []byte) Histogram {
+	h := make(Histogram, 0, len(data))
+	for {
+		n, size := binary.Varint(data)
+		if size <= 0 {
+			return h
+		}
+		h = append(h, n)
+		data = data[size:]
+	}
+}

@@ -1,0 +1,205 @@
+package nettest
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/basics/printable"
+)
+
+// rateTolerance is the share of a step's transfers that may be unsent at its end, in percent. Those of
+// the last second always may.
+const rateTolerance = 5
+
+// ownLoad names the load in results. Users who test an application would take "transfers" for those of that application.
+const ownLoad = "the test's own load"
+
+// redialTime is how long the generator gets to find a node that has started.
+const redialTime = 2 * time.Second
+
+// loadedVariables are prefixes of the variables that a missing load can change. Builder rules can wait for records.
+var loadedVariables = []string{loadPrefix, "pool", "height", "blocks", "maxBlockTime", "won"}
+
+// loadMeter assigns the transfers of the load to the steps.
+type loadMeter struct{ *view }
+
+// totals returns nil if the load does not run.
+func (m loadMeter) totals() *LoadTotals {
+	if m.Load == nil {
+		return nil
+	}
+	return m.Load.Totals
+}
+
+func (m loadMeter) instance() string { return printable.Line(m.Load.Totals.Instance, maxWordBytes) }
+
+// measure adds the transfers since the last observation to a step and to a sample. Those in new blocks follow when
+// the history reaches their block.
+func (m loadMeter) measure(sample *v1alpha1.TestSample) {
+	current, s := m.step()
+	totals := m.totals()
+	if totals == nil {
+		return
+	}
+
+	seen := m.status.Network
+	if seen.Load == nil {
+		seen.Load = &v1alpha1.TestLoadCounters{Instance: m.instance()}
+	}
+	if s.Load == nil {
+		s.Load = &v1alpha1.TestLoadStatus{}
+	}
+
+	// What happens before faults take effect must not be counted as if it had happened in spite of them.
+	before := seen.Load.Total
+	if s.StartTime != nil || len(current.faults) == 0 {
+		totals.addSince(before, s.Load)
+	}
+
+	if overall := seen.Overall; overall != nil {
+		overall.Load = cmp.Or(overall.Load, &v1alpha1.TestLoadStatus{})
+		totals.addSince(before, overall.Load)
+		overall.Load.Waiting = totals.Due - totals.Committed
+		overall.Load.P50, overall.Load.P99 = totals.latencySince(nil)
+	}
+
+	s.Load.Waiting = totals.Due - totals.Committed
+	s.Load.P50, s.Load.P99 = totals.latencySince(seen.Load.LatencyBeforeStep)
+	sample.P50, sample.P99 = totals.latencySince(seen.Load.Latency)
+
+	seen.Load.Latency = totals.Latency.encode()
+	seen.Load.Total = v1alpha1.TestLoadStatus{
+		Due: totals.Due, Sent: totals.Sent, Committed: before.Committed, Rejected: totals.Rejected,
+	}
+
+	commitMeter(m).count(sample)
+}
+
+// addSince adds the transfers that are not in earlier totals to counts, except for the commits.
+func (t *LoadTotals) addSince(earlier v1alpha1.TestLoadStatus, counts *v1alpha1.TestLoadStatus) {
+	counts.Due += t.Due - earlier.Due
+	counts.Sent += t.Sent - earlier.Sent
+	counts.Rejected += t.Rejected - earlier.Rejected
+}
+
+// latencySince returns the percentiles of the transfers that are not in an earlier histogram. The age of
+// a waiting transfer is a lower bound of its latency, so it can raise a percentile, but not lower it.
+func (t *LoadTotals) latencySince(earlier []byte) (p50, p99 metav1.Duration) {
+	committed := t.Latency.plus(-1, decodeHistogram(earlier))
+	all := committed.plus(1, t.Waiting)
+
+	p50.Duration = max(committed.percentile(50), all.percentile(50))
+	p99.Duration = max(committed.percentile(99), all.percentile(99))
+	return p50, p99
+}
+
+// describeShortfall says why the load is below its rate in the current step; empty: it is not.
+func (m loadMeter) describeShortfall(s *v1alpha1.TestStepStatus) string {
+	if m.test.load == nil || s.Load == nil || m.Load == nil {
+		return ""
+	}
+
+	rate := int64(m.test.load.Rate)
+	tolerance := max(rate, s.Load.Due*rateTolerance/100)
+	inFlight := int64(2 * s.MaxBlockTime.Seconds() * float64(rate)) // a transfer can just miss a block
+	isChainSlow := s.Load.Sent-s.Load.Committed-m.uncountedCommits() > tolerance+inFlight
+	isSent := s.Load.Due-s.Load.Sent <= tolerance
+	if isSent && !isChainSlow {
+		return ""
+	}
+
+	reason := "the generator could not send faster"
+	switch halt := explainer(m).halt(); {
+	case halt != "":
+		reason = halt
+	case s.Load.Rejected > 0:
+		reason = "the nodes were overloaded, and rejected " + printable.Count(s.Load.Rejected, "transfer")
+	case s.Duration.Duration == 0:
+		reason = "the step ended at once"
+	case isChainSlow || int64(m.Load.Pending) >= rate:
+		reason = fmt.Sprintf("the chain committed only %.0f per second", float64(s.Load.Committed)/s.Duration.Seconds())
+	}
+
+	if isSent {
+		return fmt.Sprintf("%s was sent at its rate of %d per second, but %d of %d transfers were committed: %s",
+			ownLoad, rate, s.Load.Committed, s.Load.Sent, reason)
+	}
+	return fmt.Sprintf("%s stayed below its rate of %d per second, with %d of %d transfers sent: %s",
+		ownLoad, rate, s.Load.Sent, s.Load.Due, reason)
+}
+
+// uncountedCommits returns the transfers that the generator has seen committed, and that no step has counted yet.
+func (m loadMeter) uncountedCommits() int64 {
+	totals := m.totals()
+	if totals == nil {
+		return 0
+	}
+
+	counters := m.status.Network.Load
+	return totals.Committed - counters.Total.Committed + counters.BetweenSteps
+}
+
+// excuseNetwork turns a failure into an Error if it can result from a generator that reaches no node, although
+// a quorum responds to the test. It returns any other outcome unchanged.
+func (m loadMeter) excuseNetwork(o outcome) outcome {
+	if o.verdict != v1alpha1.VerdictFailed || m.Load == nil || m.Load.Unreachable == "" || m.Load.Error != "" {
+		return o
+	}
+
+	needsLoad := o.check.Name == checkTransfers || o.check.Name == checkLiveness
+	if o.failed != nil {
+		needsLoad = uses(o.failed.expression, loadedVariables...)
+	}
+	isRecent := func(e v1alpha1.TestEvent) bool { return isProcess(e) && m.Time.Sub(e.Time.Time) < redialTime }
+	hasStableQuorum := explainer(m).quorum() == "" && !slices.ContainsFunc(m.status.Events, isRecent)
+	if !needsLoad || !hasStableQuorum {
+		return o
+	}
+
+	return m.giveUp(o.check, fmt.Sprintf("%s reaches no node, which says nothing about the network: %s",
+		ownLoad, printable.Line(m.Load.Unreachable, maxQuoteBytes)))
+}
+
+// observeTransfers decides the checks of the load after the last step.
+func (m loadMeter) observeTransfers() {
+	var committed, sent, due int64
+	var shortfalls []string
+	for i, s := range m.status.Steps {
+		if s.Load == nil {
+			continue
+		}
+
+		committed += s.Load.Committed
+		if !m.test.steps[i].isFinal {
+			sent += s.Load.Sent
+			due += s.Load.Due
+		}
+		if s.Message != "" { // that of a step that passed is from describeShortfall
+			shortfalls = append(shortfalls, fmt.Sprintf("in step %q, %s", s.Name, s.Message))
+		}
+	}
+
+	if totals := m.totals(); totals != nil {
+		committed = totals.Committed // also those between the steps
+	}
+
+	due = max(due, sent) // some can have been due just before the first step
+	reached := fmt.Sprintf("%s sent %d of %d transfers during the steps", ownLoad, sent, due)
+	m.record(m.check("", checkRate), v1alpha1.CheckHeld, cmp.Or(strings.Join(shortfalls, "; "), reached))
+
+	switch c := m.check("", checkTransfers); {
+	case !m.Load.Done:
+		m.record(c, v1alpha1.CheckUnknown, fmt.Sprintf("%d transfers of %s are not committed", m.Load.Pending, ownLoad))
+	case committed == 0:
+		m.record(c, v1alpha1.CheckUnknown, "no transfer of "+ownLoad+" was committed")
+	default:
+		m.record(c, v1alpha1.CheckHeld,
+			fmt.Sprintf("%s has %s in blocks, none twice and none missing", ownLoad, printable.Count(committed, "transfer")))
+	}
+}

@@ -1,0 +1,122 @@
+package transfers
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/nettest"
+)
+
+// maxBlocks limits the blocks in the totals. The fastest network commits about so many between two observations.
+// The transfers of older ones count for the oldest block that is listed.
+const maxBlocks = 512
+
+// stats account for all transfers of the schedule, in which transfer n is due n/rate seconds after the
+// start. Transfers are sent in this order.
+type stats struct {
+	start  time.Time
+	rate   int64
+	totals nettest.LoadTotals // without Due and Waiting, which depend on the time
+
+	isStopped bool
+	required  int64 // number of transfers that must be committed: those that were sent before the stop
+}
+
+func newStats(instance string, rate int, start time.Time) *stats {
+	return &stats{start: start, rate: int64(rate), totals: nettest.LoadTotals{Instance: instance}}
+}
+
+func dueTime(start time.Time, number, rate int64) time.Time {
+	return start.Add(time.Duration(float64(number) / float64(rate) * float64(time.Second)))
+}
+
+func (s *stats) dueTime(number int64) time.Time { return dueTime(s.start, number, s.rate) }
+
+func (s *stats) dueCount(now time.Time) int64 {
+	return 1 + now.Sub(s.start).Microseconds()*s.rate/time.Second.Microseconds()
+}
+
+func (s *stats) addSent() {
+	s.totals.Sent++
+	if !s.isStopped {
+		s.required++
+	}
+}
+
+func (s *stats) addRejected(count int) { s.totals.Rejected += int64(count) }
+
+func (s *stats) addCommitted(height int64, latency time.Duration) {
+	s.totals.Committed++
+	s.totals.Latency.Add(latency, 1)
+
+	blocks := s.totals.Blocks
+	if len(blocks) == 0 || blocks[len(blocks)-1].Height != height {
+		blocks = append(blocks, nettest.LoadBlock{Height: height})
+	}
+	blocks[len(blocks)-1].Committed = s.totals.Committed
+	s.totals.Blocks = blocks[max(0, len(blocks)-maxBlocks):]
+}
+
+// Observe returns the state of the load. stop requires that the transfers that were sent before the first such
+// call are committed. Sending continues, because builder rules can wait for further records.
+// The error says why the load has not started.
+func (g *Generator) Observe(stop bool, now time.Time) (*nettest.Load, error) {
+	s := g.stats
+	switch {
+	case s == nil && g.lastFailure != nil:
+		return nil, fmt.Errorf("cannot fund the accounts: %w", g.lastFailure)
+	case s == nil:
+		return nil, errors.New("the mints that fund the accounts are not committed")
+	}
+	s.isStopped = s.isStopped || stop
+
+	load := &nettest.Load{Totals: s.totalsWithUnsent(now)}
+	for _, sender := range g.senders {
+		load.Pending += countBelow(sender.pending, s.required)
+
+		for rest := sender.pending; len(rest) > 0; {
+			oldest := rest[0].number
+			count := countBelow(rest, oldest+groupSize(oldest, load.Totals.Due))
+			load.Totals.Waiting.Add(now.Sub(s.dueTime(oldest)), int64(count))
+			rest = rest[count:]
+		}
+	}
+
+	load.Done = stop && load.Pending == 0
+	if g.err != nil {
+		load.Error = g.err.Error()
+	}
+	if g.unreachable != nil {
+		load.Unreachable = printable.Line(g.unreachable.Error(), maxReasonBytes)
+	}
+
+	return load, nil
+}
+
+// groupSize returns how many waiting transfers from a number on count with the age of the first. There can be
+// millions, and these ages differ by less than a percent.
+func groupSize(number, due int64) int64 { return max(1, (due-number)/100) }
+
+func countBelow(sorted []*transfer, number int64) int {
+	return sort.Search(len(sorted), func(i int) bool { return sorted[i].number >= number })
+}
+
+// totalsWithUnsent returns a copy of the totals, in which the transfers that were not sent are waiting.
+func (s *stats) totalsWithUnsent(now time.Time) *nettest.LoadTotals {
+	totals := s.totals
+	totals.Due = s.dueCount(now)
+	totals.Latency = slices.Clone(totals.Latency)
+	totals.Blocks = slices.Clone(totals.Blocks)
+
+	for number := totals.Sent; number < totals.Due; {
+		count := groupSize(number, totals.Due)
+		totals.Waiting.Add(now.Sub(s.dueTime(number)), count)
+		number += count
+	}
+
+	return &totals
+}

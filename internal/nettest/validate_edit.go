@@ -1,0 +1,101 @@
+package nettest
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"k8s.io/utils/ptr"
+	sigsjson "sigs.k8s.io/json"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/manifest/topology"
+	"github.com/posnet/posnet/node/blockbuilder"
+)
+
+// maxNodes is the limit of a network's schema, which does not apply to the text of an edit.
+const maxNodes = 100
+
+// validateEdit returns a mistake in the field apply that is one for every network.
+func validateEdit(text []byte) error {
+	var edit v1alpha1.PosNetworkSpec
+	unknown, err := sigsjson.UnmarshalStrict(text, &edit)
+	if err == nil && len(unknown) > 0 {
+		err = unknown[0]
+	}
+
+	switch {
+	case err != nil:
+		return fmt.Errorf("not a part of a PosNetwork's spec: %w", err)
+	case edit.Hibernate || edit.Paused:
+		return errors.New("a test cannot continue on a hibernated or paused network: use stop to stop nodes")
+	case edit.Reset != nil:
+		return errors.New("a test cannot reset its network: do that before the test")
+	case edit.Disruption.AllowDestructiveTests:
+		return errors.New("a test cannot set disruption.allowDestructiveTests: set it in the PosNetwork")
+	}
+
+	for i, v := range edit.Validators {
+		switch replicas := ptr.Deref(v.Replicas, 1); {
+		case v.Name == "":
+			return fmt.Errorf("validators[%d] has no name", i)
+		case v.Stake < 0:
+			return fmt.Errorf("validators[%d].stake is %d: it must not be negative", i, v.Stake)
+		case replicas < 1 || replicas > maxNodes:
+			return fmt.Errorf("validators[%d].replicas is %d: it must be from 1 to %d", i, replicas, maxNodes)
+		case v.Builder != nil:
+			if err := validateRule(v.Builder.When); err != nil {
+				return fmt.Errorf("validators[%d]: %w", i, err)
+			}
+		}
+	}
+	return validateRule(edit.Builder.When)
+}
+
+// validateRule accepts an empty text, which leaves the rule as it is.
+func validateRule(text string) error {
+	if text == "" {
+		return nil
+	}
+
+	rule, err := blockbuilder.Compile(text)
+	if err == nil {
+		_, err = probeRule(rule, 1, 2, 1009, 1_000_000_007)
+	}
+	return err
+}
+
+// previewEdit returns the spec after a valid edit. Of its lists, it merges only the validators.
+func previewEdit(spec *v1alpha1.PosNetworkSpec, text []byte) (*v1alpha1.PosNetworkSpec, error) {
+	edited := spec.DeepCopy()
+	edit := struct {
+		*v1alpha1.PosNetworkSpec
+		Validators []json.RawMessage `json:"validators"`
+	}{PosNetworkSpec: edited}
+	if err := json.Unmarshal(text, &edit); err != nil {
+		return nil, err
+	}
+
+	for _, item := range edit.Validators {
+		var v v1alpha1.Validator
+		if err := json.Unmarshal(item, &v); err != nil {
+			return nil, err
+		}
+
+		i := slices.IndexFunc(edited.Validators, func(old v1alpha1.Validator) bool { return old.Name == v.Name })
+		if i < 0 {
+			edited.Validators = append(edited.Validators, v)
+		} else if err := json.Unmarshal(item, &edited.Validators[i]); err != nil {
+			return nil, err
+		}
+	}
+
+	if len(edited.Validators) > maxNodes || len(topology.Validators(edited)) > maxNodes {
+		return nil, fmt.Errorf("the network would have more than %d nodes", maxNodes)
+	}
+	if name, isChanged := topology.ChangedField(spec, edited); isChanged {
+		return nil, fmt.Errorf("%s is part of the genesis, and a running network cannot change it", name)
+	}
+	return edited, nil
+}

@@ -1,0 +1,151 @@
+package nettest
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/basics/printable"
+)
+
+// view is what all parts of one Test.Update share: the observation, and the status that they change.
+type view struct {
+	Observation
+	checklist
+	test *Test
+
+	lag      int64  // see nodeTable.measureLag
+	slowest  string // the node with this lag
+	progress string // what the test waits for
+
+	// running has the nodes whose processes run at a moment between two observations; nil: it is the time of this one.
+	running map[string]bool
+	hasExit bool // a process has exited at this moment
+}
+
+func newView(t *Test, status *v1alpha1.PosTestStatus, o Observation) *view {
+	o.Staking = cmp.Or(o.Ledger.Staking, o.Staking)
+	return &view{Observation: o, checklist: checklist{status: status, at: o.Time}, test: t}
+}
+
+func (v *view) now() *metav1.MicroTime { return &metav1.MicroTime{Time: v.Time} }
+
+// step returns the current step and its status.
+func (v *view) step() (*step, *v1alpha1.TestStepStatus) {
+	last := len(v.status.Steps) - 1
+	return &v.test.steps[last], &v.status.Steps[last]
+}
+
+// row returns the entry of a node in the table, which it adds if necessary.
+func (v *view) row(name string) *v1alpha1.TestedNode {
+	i := slices.IndexFunc(v.status.Nodes, func(n v1alpha1.TestedNode) bool { return n.Name == name })
+	if i < 0 {
+		i = len(v.status.Nodes)
+		v.status.Nodes = append(v.status.Nodes, v1alpha1.TestedNode{Name: name})
+	}
+	return &v.status.Nodes[i]
+}
+
+func (v *view) chain() chainState { return chainState{v.status.Network.Chain, v.status.Nodes} }
+
+// groups numbers the nodes of the table that the current step leaves connected.
+func (v *view) groups() map[string]int {
+	var names []string
+	for _, n := range v.status.Nodes {
+		names = append(names, n.Name)
+	}
+	return v.test.faultyNetwork(v.status, names).Groups()
+}
+
+func (v *view) isUp(n *v1alpha1.TestedNode) bool {
+	if v.running != nil {
+		return v.running[n.Name]
+	}
+	return n.Responds
+}
+
+// reconnectTime is how long nodes get to restore their connections after the faults of the previous step.
+const reconnectTime = 10 * time.Second
+
+// connectedStake returns the stake of the largest group of nodes that run and exchange messages.
+func (v *view) connectedStake(except []string) (largest int64) {
+	groups := v.groups()
+	stakes := map[int]int64{}
+	for _, n := range v.status.Nodes {
+		if v.isUp(&n) && !slices.Contains(except, n.Name) {
+			stakes[groups[n.Name]] += v.chain().Weights[n.Name]
+		}
+	}
+
+	// Only the nodes know of connections that something other than the test has broken.
+	_, s := v.step()
+	isSettled := v.running == nil && v.Time.Sub(s.RequestTime.Time) > reconnectTime
+	total := v.chain().totalWeight()
+
+	for _, n := range v.status.Nodes {
+		if !v.isUp(&n) {
+			continue
+		}
+
+		stake := stakes[groups[n.Name]]
+		if report := v.Nodes[n.Name].Status; isSettled && report != nil && toInt64(report.TotalStake) == total {
+			stake = min(stake, toInt64(report.OnlineStake))
+		}
+		largest = max(largest, stake)
+	}
+	return largest
+}
+
+// findNodeIssue returns why a node does not take full part in the network; empty: it does.
+func (v *view) findNodeIssue(name string) string {
+	switch n, responds := v.Nodes[name]; {
+	case !responds:
+		return name + " does not respond"
+	case !n.Online:
+		return name + " does not vote, or lacks blocks"
+	case name == v.slowest:
+		return fmt.Sprintf("%s is %s behind", name, printable.Count(v.lag, "block"))
+	}
+	return voteWatch{v}.findIssue(name)
+}
+
+// nodesIn returns the names of the validators that were in a state at this observation.
+func (v *view) nodesIn(state v1alpha1.ValidatorState) (names []string) {
+	for _, n := range v.status.Nodes {
+		if n.Staking.State == state {
+			names = append(names, n.Name)
+		}
+	}
+	return names
+}
+
+// orderedEquivocators returns those of all steps so far, because evidence can arrive after its step.
+func (v *view) orderedEquivocators() []string {
+	var names []string
+	for i := range v.status.Steps {
+		names = append(names, v.test.steps[i].Equivocate...)
+	}
+
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// waitedSince returns how long the test has waited since a start, or since the last progress of a replay, a term or a command.
+func (v *view) waitedSince(start time.Time) time.Duration {
+	if t := v.status.Network.TermTime; t != nil && t.After(start) {
+		start = t.Time
+	}
+	return v.Time.Sub(start)
+}
+
+// restartTimeout limits the wait for restarted nodes. Pods may need a volume and an image first.
+func (v *view) restartTimeout() time.Duration {
+	if v.Disposable {
+		return recoveryTimeout
+	}
+	return startTimeout
+}

@@ -1,0 +1,86 @@
+package simnet
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/posnet/posnet/internal/nettest/transfers"
+	"github.com/posnet/posnet/node/rpc/errdefs"
+	"github.com/posnet/posnet/node/types"
+)
+
+// loadInterval is the time between two requests of the load generator.
+const loadInterval = 50 * time.Millisecond
+
+// startLoad creates the generator.
+func (n *network) startLoad(rate int) {
+	n.load = transfers.New(transfers.Options{
+		Rate: rate, Nodes: len(n.planned.Nodes), Network: n.id, FaucetMax: n.genesis.Params.FaucetMax,
+		Seed: types.Hash(n.key("load", "").Public()),
+	})
+	n.OnCommit(func(b *types.Block) { n.load.OnBlock(b.Header.Height, b.Records, n.now()) })
+}
+
+// growLoad lets the generator use the nodes that an edit has added.
+func (n *network) growLoad() {
+	if n.load == nil {
+		return
+	}
+
+	for _, planned := range n.planned.Nodes {
+		n.load.GrowNodes(n.index(planned.Name) + 1)
+	}
+}
+
+// sendLoad delivers the requests that are due.
+func (n *network) sendLoad() {
+	now := n.now()
+	for r := n.load.Next(now); r != nil; r = n.load.Next(now) {
+		n.processes[r.Node].connect(r)
+		if !r.Lookup.IsZero() {
+			n.lookUp(r)
+			n.load.Finish(r, transfers.Accepted, nil, now)
+			continue
+		}
+
+		for _, record := range r.Records {
+			if record.Time == 0 { // a mint, which the client API would complete
+				record.Time = types.TimeOf(now).RoundUp()
+				record.Finalize()
+			}
+		}
+
+		err := n.Merge(r.Node, r.Records...)
+		n.load.Finish(r, mergeResult(err), err, now)
+	}
+}
+
+// lookUp completes a request for a record.
+func (n *network) lookUp(r *transfers.Request) {
+	ctx := context.Background()
+	node := n.Backend(r.Node)
+	if node == nil {
+		return
+	}
+
+	if _, err := node.Record(ctx, r.Lookup); errdefs.KindOf(err) != errdefs.NotFound {
+		return
+	}
+	if status, err := node.Status(ctx); err == nil {
+		r.MissingAt = &status
+	}
+}
+
+func mergeResult(err error) transfers.Result {
+	switch kind := errdefs.KindOf(err); {
+	case err == nil:
+		return transfers.Accepted
+	case errors.Is(err, errdefs.ErrStopping):
+		return transfers.Unreachable
+	case kind == errdefs.ResourceExhausted || kind == errdefs.Unavailable:
+		return transfers.Overloaded
+	}
+
+	return transfers.Invalid
+}
