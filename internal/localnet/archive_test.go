@@ -17,7 +17,7 @@ func TestLeavingArchiveKeepsItsBlocks(t *testing.T) {
 		spec.Validators[1].Stake = stake
 		f.mustDo(f.Apply(&spec))
 
-		if nodes := f.Targets().Nodes; len(nodes) != 3 || nodes[1].IsArchive || !nodes[2].IsArchive {
+		if nodes := f.State().Nodes; len(nodes) != 3 || nodes[1].IsArchive || !nodes[2].IsArchive {
 			t.Fatalf("the nodes are %+v", nodes)
 		}
 	}

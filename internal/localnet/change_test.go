@@ -33,12 +33,12 @@ func (f *testNetwork) apply(change func(*v1alpha1.PosNetworkSpec)) {
 	spec := f.Manifest().Spec
 	change(&spec)
 	f.mustDo(f.Apply(&spec))
-	waitFor(f.t, func() bool { return f.Targets().Progress == "" }, "the manifest is applied")
+	waitFor(f.t, func() bool { return f.State().Progress == "" }, "the manifest is applied")
 }
 
 func (f *testNetwork) pids() map[string]int {
 	pids := map[string]int{}
-	for _, v := range f.Validators() {
+	for _, v := range f.State().Nodes {
 		pids[v.Name] = v.PID
 	}
 	return pids
@@ -51,7 +51,7 @@ func TestStopAndStartValidator(t *testing.T) {
 	f.awaitStatus("the network runs", isRunning)
 	f.mustDo(f.Stop("d"))
 	f.mustDo(f.Stop("d"))
-	if d := f.Validators()[3]; d.PID != 0 || !d.Stopped {
+	if d := f.State().Nodes[3]; d.PID != 0 || !d.Stopped {
 		t.Errorf("after Stop, d is %+v", d)
 	}
 	at := f.last.Status.Height
@@ -85,7 +85,7 @@ func TestApply(t *testing.T) {
 
 	f := startTestNetwork(t, testManifest(t, fourValidators, ""))
 	f.awaitStatus("the network runs", isRunning)
-	id, before := f.Targets().ID, f.pids()
+	id, before := f.State().ID, f.pids()
 	f.apply(func(s *v1alpha1.PosNetworkSpec) {
 		s.Validators[0].Stake = 37
 		s.Validators[3].Name = "e" // d leaves, e joins
@@ -109,7 +109,7 @@ func TestApply(t *testing.T) {
 	f.awaitStatus("all validators run", func(s v1alpha1.PosNetworkStatus) bool {
 		return s.Phase == v1alpha1.PhaseRunning && s.OnlineStake == 107
 	})
-	if f.Targets().ID != id {
+	if f.State().ID != id {
 		t.Error("it is another network")
 	}
 }
@@ -147,7 +147,7 @@ func TestPauseAndHibernateWhileRunning(t *testing.T) {
 	f.awaitStatus("the stake is 6", func(s v1alpha1.PosNetworkStatus) bool { return s.TotalStake == 6 })
 
 	f.apply(func(s *v1alpha1.PosNetworkSpec) { s.Hibernate = true })
-	if a := f.Validators()[0]; a.PID != 0 {
+	if a := f.State().Nodes[0]; a.PID != 0 {
 		t.Errorf("a hibernated network has validator %+v", a)
 	}
 	f.awaitStatus("the network is hibernated", func(s v1alpha1.PosNetworkStatus) bool { return s.Phase == v1alpha1.PhaseHibernated })
@@ -162,10 +162,10 @@ func TestFailedResetKeepsTheNetwork(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer occupied.Close()
-	onOccupiedPort := func(o *Options) { o.Ports.Console = occupied.Addr().(*net.TCPAddr).Port }
+	onOccupiedPort := func(o *supervisor.Options) { o.Ports.Console = occupied.Addr().(*net.TCPAddr).Port }
 	f := startTestNetwork(t, testManifest(t, "[{name: a, stake: 5}]", ""), onOccupiedPort)
 	f.awaitStatus("the network runs", isRunning)
-	before := f.Targets()
+	before := f.State().Network
 	for want, change := range map[string]func(*v1alpha1.PosNetworkSpec){
 		"is the account dev0 of devAccounts": func(s *v1alpha1.PosNetworkSpec) {
 			s.Ledger.DevAccounts = &v1alpha1.DevAccounts{Count: 1, Balance: 1}
@@ -175,10 +175,10 @@ func TestFailedResetKeepsTheNetwork(t *testing.T) {
 	} {
 		spec := f.Manifest().Spec
 		change(&spec)
-		if err := f.Reset(&spec, nil); err == nil || !strings.Contains(err.Error(), want) {
+		if err := f.Reset(supervisor.NewChain{Spec: &spec}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("error %v, want one with %q", err, want)
 		}
-		after := f.Targets()
+		after := f.State().Network
 		if after.ID != before.ID || len(after.Nodes) != 1 || after.Nodes[0].PID != before.Nodes[0].PID {
 			t.Fatalf("a failed reset of %+v leads to %+v", before, after)
 		}
@@ -190,11 +190,11 @@ func TestReset(t *testing.T) {
 
 	f := startTestNetwork(t, testManifest(t, "[{name: a, stake: 5}, {name: b, stake: 4}]", ""))
 	f.awaitStatus("the network runs", isRunning)
-	before := f.Targets()
+	before := f.State().Network
 	spec := f.Manifest().Spec
 	spec.Faucet.MaxAmount++ // immutable on the running chain
-	f.mustDo(f.Reset(&spec, nil))
-	after := f.Targets()
+	f.mustDo(f.Reset(supervisor.NewChain{Spec: &spec}))
+	after := f.State().Network
 	if after.ID == before.ID || after.Nodes[1].Address != before.Nodes[1].Address {
 		t.Errorf("a reset of %+v leads to %+v", before, after)
 	}
@@ -213,13 +213,13 @@ func TestRestoreSnapshot(t *testing.T) {
 	f := startTestNetwork(t, m)
 	transfer := func(nonce uint64) {
 		t.Helper()
-		c, err := client.Dial(t.Context(), f.Targets().Nodes[0].Address, client.Options{})
+		c, err := client.Dial(t.Context(), f.State().Nodes[0].Address, client.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer c.Close()
 		r := &types.Record{Type: types.Transfer, Sender: types.KeyedAccount(topology.DevKey(2).Public()), Receiver: types.KeyedAccount(topology.DevKey(1).Public()), Amount: 3, Nonce: nonce}
-		f.mustDo(c.Merge(t.Context(), r.Sign(f.Targets().ID, topology.DevKey(2))))
+		f.mustDo(c.Merge(t.Context(), r.Sign(f.State().ID, topology.DevKey(2))))
 		waitFor(t, func() bool {
 			status, err := c.Record(t.Context(), r.ID())
 			return err == nil && status.State == message.Committed
@@ -227,7 +227,7 @@ func TestRestoreSnapshot(t *testing.T) {
 	}
 	snapshot := func() *genesis.Snapshot {
 		t.Helper()
-		s, err := f.Snapshot(t.Context())
+		s, err := supervisor.FetchSnapshot(t.Context(), f.State().Network)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -240,9 +240,9 @@ func TestRestoreSnapshot(t *testing.T) {
 	if reflect.DeepEqual(snapshot().Accounts, saved.Accounts) {
 		t.Fatal("the second transfer changes no account")
 	}
-	f.mustDo(f.Reset(nil, saved))
+	f.mustDo(f.Reset(supervisor.NewChain{Snapshot: saved}))
 	f.awaitStatus("the new network runs", isRunning)
-	if f.Targets().ID == saved.Network {
+	if f.State().ID == saved.Network {
 		t.Error("the new network has the id of the old one")
 	}
 	f.mustDo(f.Apply(&f.Manifest().Spec))

@@ -10,7 +10,9 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/localnet/ports"
 	"github.com/posnet/posnet/internal/localnet/state"
+	"github.com/posnet/posnet/internal/localnet/supervisor"
 	"github.com/posnet/posnet/internal/manifest/speccheck"
 )
 
@@ -20,8 +22,8 @@ const (
 	ownRule     = "[{name: a, stake: 5, builder: {when: 'true'}}]"
 )
 
-func startIn(dir string, m *v1alpha1.PosNetwork) (*Network, error) {
-	return Start(Options{Manifest: m, Source: "test.yaml", Dir: dir, Ports: Ports{Host: "127.0.0.1"}})
+func startIn(dir string, m *v1alpha1.PosNetwork) (*supervisor.Supervisor, error) {
+	return supervisor.Start(supervisor.Options{Manifest: m, Source: "test.yaml", Dir: dir, Ports: ports.Config{Host: "127.0.0.1"}})
 }
 
 func TestRejectsOnlyWhatCannotRun(t *testing.T) {
@@ -57,7 +59,8 @@ func TestRejectsOnlyWhatCannotRun(t *testing.T) {
 		if startErr == nil {
 			n.Close()
 		}
-		for action, err := range map[string]error{"start": startErr, "apply": running.Apply(spec), "reset": running.Reset(spec, nil)} {
+		errs := map[string]error{"start": startErr, "apply": running.Apply(spec), "reset": running.Reset(supervisor.NewChain{Spec: spec})}
+		for action, err := range errs {
 			if (err == nil) != (tt.rejected == "") || !strings.Contains(fmt.Sprint(err), tt.rejected) {
 				t.Errorf("%s with manifest %d: got error %v, want one about %q", action, i, err, tt.rejected)
 			}

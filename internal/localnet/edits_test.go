@@ -9,6 +9,7 @@ import (
 	"github.com/posnet/posnet/internal/control/mining"
 	"github.com/posnet/posnet/internal/localnet/admin"
 	"github.com/posnet/posnet/internal/localnet/commands"
+	"github.com/posnet/posnet/internal/localnet/supervisor"
 	"github.com/posnet/posnet/internal/manifest"
 	"github.com/posnet/posnet/internal/testkits/edittest"
 )
@@ -44,12 +45,12 @@ func TestEditsComplete(t *testing.T) {
 // editor is a user who follows the advice of posnet set.
 type editor struct {
 	admin.Handlers
-	network *Network
+	network *supervisor.Supervisor
 	t       *testing.T
 }
 
-func startCommands(t *testing.T, n *Network) admin.Handlers {
-	c := commands.Start(t.Context(), n.supervisor, commands.Source{})
+func startCommands(t *testing.T, n *supervisor.Supervisor) admin.Handlers {
+	c := commands.Start(t.Context(), n, commands.Source{})
 	t.Cleanup(c.Close)
 
 	return c.Handlers()
@@ -59,7 +60,7 @@ func startEditor(t *testing.T, m *v1alpha1.PosNetwork) editor {
 	n := startNetwork(t, t.TempDir(), m)
 	e := editor{Handlers: startCommands(t, n), network: n, t: t}
 
-	e.must(n.WaitReady(t.Context()))
+	e.must(awaitReady(t.Context(), n, "", testTimeout))
 	return e
 }
 
@@ -75,7 +76,7 @@ func (e editor) must(err error) {
 func (e editor) set(want *v1alpha1.PosNetwork, edits ...json.RawMessage) {
 	e.must(e.Set(e.t.Context(), admin.Settings{Edits: edits}, e.followAdvice))
 
-	processes := e.network.supervisor.State().Processes
+	processes := e.network.State().Processes
 	if len(processes) != len(want.Spec.Validators) {
 		e.t.Fatalf("there are %d validators, want %d", len(processes), len(want.Spec.Validators))
 	}

@@ -16,7 +16,7 @@ func TestClearWaitsForStartingNode(t *testing.T) {
 	f := startTestNetwork(t, testManifest(t, fourValidators, ""))
 	f.awaitStatus("the network runs", func(s v1alpha1.PosNetworkStatus) bool { return s.Phase == v1alpha1.PhaseRunning })
 
-	d := startCommands(t, f.Network).Faults
+	d := startCommands(t, f.Supervisor).Faults
 	if _, err := d.Add(t.Context(), "delay 50ms", time.Hour); err != nil {
 		t.Fatal(err)
 	}
@@ -37,7 +37,7 @@ func TestClearWaitsForStartingNode(t *testing.T) {
 	}
 
 	waited := time.Since(start)
-	status, err := admin.LastStatus(t.Context(), f.Validators()[3].Address)
+	status, err := admin.LastStatus(t.Context(), f.State().Nodes[3].Address)
 	if isConfirmed := err == nil && status.Faults == nil; !isConfirmed && waited < lifecycle.SilenceTimeout {
 		t.Error("the faults count as ended, although d runs and has not responded")
 	}
@@ -51,7 +51,7 @@ func TestWipedArchiveIsRestored(t *testing.T) {
 	f.awaitStatus("the network runs", isRunning)
 	f.mustDo(f.Stop("keeper-1"))
 
-	d := startCommands(t, f.Network).Faults
+	d := startCommands(t, f.Supervisor).Faults
 	waitFor(t, func() bool {
 		_, err := d.Check(t.Context(), "wipe keeper")
 		return err == nil

@@ -68,7 +68,7 @@ func (f *testNetwork) mint(node string) {
 	f.t.Helper()
 	ctx, cancel := context.WithTimeout(f.t.Context(), testTimeout)
 	defer cancel()
-	nodes := f.Validators()
+	nodes := f.State().Nodes
 	i := slices.IndexFunc(nodes, func(n watch.Node) bool { return n.Name == node })
 	c, err := client.Dial(ctx, nodes[i].Address, client.Options{})
 	f.mustDo(err)

@@ -19,6 +19,8 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/localnet/logs"
+	"github.com/posnet/posnet/internal/localnet/ports"
+	"github.com/posnet/posnet/internal/localnet/supervisor"
 	"github.com/posnet/posnet/internal/localnet/validator"
 	"github.com/posnet/posnet/internal/localnet/watch"
 	"github.com/posnet/posnet/internal/manifest"
@@ -63,7 +65,7 @@ const fourValidators = "[{name: a, stake: 30}, {name: b, stake: 27}, {name: c, s
 
 func testRunOptions(t *testing.T, dir string, n *v1alpha1.PosNetwork, until uint64) RunOptions {
 	return RunOptions{
-		Options: Options{Manifest: n, Source: "test.yaml", Dir: dir, Ports: Ports{Host: "127.0.0.1"}},
+		Options: supervisor.Options{Manifest: n, Source: "test.yaml", Dir: dir, Ports: ports.Config{Host: "127.0.0.1"}},
 		Out:     io.Discard, Err: io.Discard, UntilHeight: until, Timeout: testTimeout,
 	}
 }
@@ -161,7 +163,7 @@ func TestStakeSync(t *testing.T) {
 	n := startNetwork(t, dir, changed)
 	want := map[string]int64{"a": 30, "b": 17, "c": 33, "e": 10, "e-1": 10}
 	awaitStakes(t, n, want)
-	waitFor(t, func() bool { return n.Targets().Progress == "" && len(n.Targets().Nodes) == 5 }, "d has left")
+	waitFor(t, func() bool { return n.State().Progress == "" && len(n.State().Nodes) == 5 }, "d has left")
 	s := mustRun(t, afterClose(t, n, testRunOptions(t, dir, changed, 6))).Status
 	if s.TotalStake != 100 || len(s.ValidatorStatuses) != len(want) {
 		t.Errorf("total stake %d, validators %+v", s.TotalStake, s.ValidatorStatuses)
@@ -178,7 +180,7 @@ func TestStakeSync(t *testing.T) {
 }
 
 // awaitStakes waits until exactly these validators are online, with these effective stakes.
-func awaitStakes(t *testing.T, n *Network, want map[string]int64) {
+func awaitStakes(t *testing.T, n *supervisor.Supervisor, want map[string]int64) {
 	t.Helper()
 
 	watcher := watch.New(time.Now())
@@ -186,7 +188,7 @@ func awaitStakes(t *testing.T, n *Network, want map[string]int64) {
 
 	await.NoError(t, "the chain has the stakes of the manifest", func() error {
 		stakes := map[string]int64{}
-		for _, v := range watcher.Poll(t.Context(), n.Targets()).Status.ValidatorStatuses {
+		for _, v := range watcher.Poll(t.Context(), n.State().Network).Status.ValidatorStatuses {
 			if v.Online {
 				stakes[v.Name] = v.EffectiveStake
 			}
@@ -199,11 +201,11 @@ func awaitStakes(t *testing.T, n *Network, want map[string]int64) {
 }
 
 // startNetwork starts a network without output.
-func startNetwork(t *testing.T, dir string, m *v1alpha1.PosNetwork) *Network {
+func startNetwork(t *testing.T, dir string, m *v1alpha1.PosNetwork) *supervisor.Supervisor {
 	t.Helper()
 	r := testRunOptions(t, dir, m, 0)
 	r.Warn = func(w logs.Warning) { t.Logf("%s: %s", w.Node, w.Text) }
-	n, err := Start(r.Options)
+	n, err := supervisor.Start(r.Options)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -212,7 +214,7 @@ func startNetwork(t *testing.T, dir string, m *v1alpha1.PosNetwork) *Network {
 }
 
 // afterClose closes a network before another run uses its directory.
-func afterClose(t *testing.T, n *Network, r RunOptions) RunOptions {
+func afterClose(t *testing.T, n *supervisor.Supervisor, r RunOptions) RunOptions {
 	t.Helper()
 	if err := n.Close(); err != nil {
 		t.Fatal(err)

@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/internal/localnet/logs"
+	"github.com/posnet/posnet/internal/localnet/ports"
+	"github.com/posnet/posnet/internal/localnet/supervisor"
 	"github.com/posnet/posnet/internal/manifest"
 )
 
@@ -22,11 +24,11 @@ func runUntilKilled(dir string) error {
 	if err != nil {
 		return err
 	}
-	n, err := Start(Options{Manifest: m, Dir: dir, Ports: Ports{Host: "127.0.0.1"}, Warn: func(logs.Warning) {}})
+	n, err := supervisor.Start(supervisor.Options{Manifest: m, Dir: dir, Ports: ports.Config{Host: "127.0.0.1"}, Warn: func(logs.Warning) {}})
 	if err != nil {
 		return err
 	}
-	for _, v := range n.Targets().Nodes {
+	for _, v := range n.State().Nodes {
 		fmt.Println(v.Address)
 	}
 	select {}

@@ -23,7 +23,7 @@ func TestPendingRecordIsKeptOrReported(t *testing.T) {
 	rollOutAlone := func(f *testNetwork) {
 		f.mustDo(f.Stop("b"))
 		waitFor(f.t, func() bool {
-			s, err := admin.LastStatus(f.t.Context(), f.Validators()[0].Address)
+			s, err := admin.LastStatus(f.t.Context(), f.State().Nodes[0].Address)
 			return err == nil && s.Peers == 0
 		}, "a has no peer")
 		rollOut(f)
@@ -48,9 +48,9 @@ func TestPendingRecordIsKeptOrReported(t *testing.T) {
 			f.addPendingRecord()
 
 			tt.restart(f)
-			f.mustDo(f.WaitReady(t.Context()))
+			f.mustDo(awaitReady(t.Context(), f.Supervisor, "", testTimeout))
 
-			isKept := supervisor.CountPending(f.Validators()) == 1
+			isKept := supervisor.CountPending(f.State().Nodes) == 1
 			if isKept != tt.isKept || f.hasWarning("drops 1 pending record") == isKept {
 				t.Errorf("the record is kept: %v; the warnings are %q", isKept, f.warnings)
 			}
@@ -62,14 +62,14 @@ func TestPendingRecordIsKeptOrReported(t *testing.T) {
 func (f *testNetwork) addPendingRecord() {
 	f.t.Helper()
 	ctx := f.t.Context()
-	f.mustDo(f.WaitReady(ctx))
+	f.mustDo(awaitReady(ctx, f.Supervisor, "", testTimeout))
 
-	c, err := client.Dial(ctx, f.Validators()[0].Address, client.Options{})
+	c, err := client.Dial(ctx, f.State().Nodes[0].Address, client.Options{})
 	f.mustDo(err)
 	defer c.Close()
 	f.mustDo(c.Merge(ctx, client.Mint(types.KeyedAccount(topology.DevKey(0).Public()), 5)))
 
-	for _, node := range f.Validators() {
+	for _, node := range f.State().Nodes {
 		waitFor(f.t, func() bool { return admin.CountPending(ctx, []string{node.Address}) == 1 }, node.Name+" has the record")
 	}
 }

@@ -8,15 +8,16 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/localnet/supervisor"
 	"github.com/posnet/posnet/internal/testkits/await"
 )
 
-func awaitPprofStatus(t *testing.T, n *Network, want int) {
+func awaitPprofStatus(t *testing.T, n *supervisor.Supervisor, want int) {
 	t.Helper()
 
 	client := http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 	await.NoError(t, "the status of /debug/pprof/", func() error {
-		response, err := client.Get("http://" + n.Validators()[0].Metrics + "/debug/pprof/")
+		response, err := client.Get("http://" + n.State().Nodes[0].Metrics + "/debug/pprof/")
 		if err != nil {
 			return err
 		}
@@ -41,12 +42,12 @@ func TestPprofOptionLastsOneRun(t *testing.T) {
 	const validators = "[{name: a, stake: 1}]"
 	o := testRunOptions(t, t.TempDir(), testManifest(t, validators, ""), 0).Options
 	o.Pprof = true
-	n, err := Start(o)
+	n, err := supervisor.Start(o)
 	must(err)
 	defer n.Close()
 	awaitPprofStatus(t, n, http.StatusOK)
 
-	must(n.Reset(nil, nil))
+	must(n.Reset(supervisor.NewChain{}))
 	awaitPprofStatus(t, n, http.StatusOK)
 
 	must(n.Apply(&testManifest(t, validators, "  pprof: false\n  logLevel: warn\n").Spec))
@@ -54,9 +55,9 @@ func TestPprofOptionLastsOneRun(t *testing.T) {
 	must(n.Start("a"))
 	awaitPprofStatus(t, n, http.StatusOK)
 
-	id := n.Targets().ID
+	id := n.State().ID
 	must(n.Close())
-	files, err := filepath.Glob(filepath.Join(n.Dir(), "manifest.*"))
+	files, err := filepath.Glob(filepath.Join(n.Dir.Path(), "manifest.*"))
 	must(err)
 	if len(files) != 1 {
 		t.Fatalf("stored manifests: %v", files)
@@ -67,14 +68,14 @@ func TestPprofOptionLastsOneRun(t *testing.T) {
 
 	// In the next run, only the manifest decides.
 	o.Pprof = false
-	n, err = Start(o)
+	n, err = supervisor.Start(o)
 	must(err)
 	defer n.Close()
 	awaitPprofStatus(t, n, http.StatusNotFound)
 
 	must(n.Apply(&testManifest(t, validators, "  pprof: true\n").Spec))
 	awaitPprofStatus(t, n, http.StatusOK)
-	if got := n.Targets().ID; got != id {
+	if got := n.State().ID; got != id {
 		t.Errorf("the network id changed from %v to %v", id, got)
 	}
 }

@@ -2,26 +2,33 @@ package localnet
 
 import (
 	"context"
-	"errors"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/localnet/readiness"
+	"github.com/posnet/posnet/internal/localnet/supervisor"
 )
 
-func TestWaitReady(t *testing.T) {
+// awaitReady waits for a validator, or for the network if the name is empty.
+func awaitReady(ctx context.Context, n *supervisor.Supervisor, name string, timeout time.Duration) error {
+	return n.Await(ctx, readiness.NewWait(name), timeout, func(error) {})
+}
+
+func TestAwait(t *testing.T) {
 	t.Parallel()
 
-	n, err := Start(testRunOptions(t, t.TempDir(), testManifest(t, "[{name: a, stake: 1}, {name: b, stake: 1}]", ""), 0).Options)
+	n, err := supervisor.Start(testRunOptions(t, t.TempDir(), testManifest(t, "[{name: a, stake: 1}, {name: b, stake: 1}]", ""), 0).Options)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer n.Close()
 
-	if err := n.WaitReady(t.Context()); err != nil {
+	if err := awaitReady(t.Context(), n, "", testTimeout); err != nil {
 		t.Fatal(err)
 	}
-	for _, v := range n.Validators() {
+	for _, v := range n.State().Nodes {
 		node, err := client.Dial(t.Context(), v.URL(), client.Options{})
 		if err != nil {
 			t.Fatal(err)
@@ -33,7 +40,7 @@ func TestWaitReady(t *testing.T) {
 		}
 	}
 
-	c, err := client.Connect(t.Context(), []string{n.Validators()[1].URL()}, client.NetworkOptions{})
+	c, err := client.Connect(t.Context(), []string{n.State().Nodes[1].URL()}, client.NetworkOptions{})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -43,13 +50,11 @@ func TestWaitReady(t *testing.T) {
 	if err := n.Stop("b"); err != nil {
 		t.Fatal(err)
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
-	defer cancel()
-	if err := n.WaitReady(ctx); !errors.Is(err, context.DeadlineExceeded) {
+	if err := awaitReady(t.Context(), n, "", 200*time.Millisecond); err == nil || !strings.Contains(err.Error(), "is not ready after") {
 		t.Errorf("got %v", err)
 	}
 
-	if n.Close(); n.WaitReady(t.Context()) == nil {
+	if n.Close(); awaitReady(t.Context(), n, "", time.Millisecond) == nil {
 		t.Error("a closed network is ready")
 	}
 }

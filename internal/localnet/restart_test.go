@@ -13,12 +13,13 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/localnet/lifecycle"
 	"github.com/posnet/posnet/internal/localnet/logs"
+	"github.com/posnet/posnet/internal/localnet/supervisor"
 	"github.com/posnet/posnet/internal/localnet/watch"
 )
 
 // testNetwork is a running network with its status and warnings.
 type testNetwork struct {
-	*Network
+	*supervisor.Supervisor
 	t       *testing.T
 	watcher *watch.Watcher
 	last    *watch.Snapshot
@@ -27,7 +28,7 @@ type testNetwork struct {
 	warnings []string
 }
 
-func startTestNetwork(t *testing.T, m *v1alpha1.PosNetwork, options ...func(*Options)) *testNetwork {
+func startTestNetwork(t *testing.T, m *v1alpha1.PosNetwork, options ...func(*supervisor.Options)) *testNetwork {
 	t.Helper()
 	f := &testNetwork{t: t, watcher: watch.New(time.Now())}
 	t.Cleanup(f.watcher.Close)
@@ -41,7 +42,7 @@ func startTestNetwork(t *testing.T, m *v1alpha1.PosNetwork, options ...func(*Opt
 		set(&r.Options)
 	}
 	var err error
-	if f.Network, err = Start(r.Options); err != nil {
+	if f.Supervisor, err = supervisor.Start(r.Options); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { f.Close() })
@@ -51,7 +52,7 @@ func startTestNetwork(t *testing.T, m *v1alpha1.PosNetwork, options ...func(*Opt
 func (f *testNetwork) awaitStatus(what string, holds func(v1alpha1.PosNetworkStatus) bool) {
 	f.t.Helper()
 	waitFor(f.t, func() bool {
-		f.last = f.watcher.Poll(f.t.Context(), f.Targets())
+		f.last = f.watcher.Poll(f.t.Context(), f.State().Network)
 		return holds(f.last.Status)
 	}, what)
 }
@@ -65,7 +66,7 @@ func (f *testNetwork) hasWarning(text string) bool {
 // kill sends SIGKILL to the process of a validator.
 func (f *testNetwork) kill(i int) {
 	f.t.Helper()
-	p, err := os.FindProcess(f.Targets().Nodes[i].PID)
+	p, err := os.FindProcess(f.State().Nodes[i].PID)
 	if err == nil {
 		err = p.Kill()
 	}
@@ -95,7 +96,7 @@ func TestKilledValidatorRestarts(t *testing.T) {
 		t.Errorf("warnings %q do not report the exit", f.warnings)
 	}
 
-	list := f.Transitions()["d"]
+	list := f.State().Processes[3].Transitions
 	if len(list) != 3 || list[1].IsStart || !list[2].IsStart || list[2].Time.Sub(list[1].Time) < lifecycle.MinRestartDelay {
 		t.Errorf("the transitions are %+v, want a start, an exit and a start after the delay", list)
 	}
@@ -111,7 +112,7 @@ func TestStopDuringFailingStart(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	n, err := Start(o)
+	n, err := supervisor.Start(o)
 	if err != nil {
 		t.Fatal(err)
 	}

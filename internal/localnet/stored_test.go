@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/internal/localnet/lifecycle"
 	"github.com/posnet/posnet/internal/localnet/state"
 	"github.com/posnet/posnet/internal/localnet/stored"
+	"github.com/posnet/posnet/internal/localnet/supervisor"
 	"github.com/posnet/posnet/node/config"
 )
 
@@ -38,12 +39,12 @@ func TestDevContinuesItsGenesis(t *testing.T) {
 // after it has lost its data.
 func TestFirstStartIsDeclaredOnce(t *testing.T) {
 	f := startTestNetwork(t, testManifest(t, "[{name: a, stake: 9}, {name: b, stake: 1}]", ""))
-	file := filepath.Join(f.Dir(), "a", config.FirstStartFile)
+	file := filepath.Join(f.Dir.Path(), "a", config.FirstStartFile)
 	declaration, err := os.ReadFile(file)
-	if !strings.Contains(string(declaration), f.Validators()[0].Key.String()) {
+	if !strings.Contains(string(declaration), f.State().Nodes[0].Key.String()) {
 		t.Fatalf("the first start is declared as %q, error %v", declaration, err)
 	}
-	f.mustDo(f.awaitReady(t.Context(), "", testTimeout))
+	f.mustDo(awaitReady(t.Context(), f.Supervisor, "", testTimeout))
 
 	f.mustDo(f.Stop("a"))
 	f.mustDo(f.Stop("b"))
@@ -52,14 +53,14 @@ func TestFirstStartIsDeclaredOnce(t *testing.T) {
 	}
 
 	f.mustDo(os.WriteFile(file, declaration, 0o600)) // as if posnet up had been killed
-	f.mustDo(os.RemoveAll(filepath.Join(f.Dir(), "a", "data")))
+	f.mustDo(os.RemoveAll(filepath.Join(f.Dir.Path(), "a", "data")))
 	f.mustDo(f.Start("a"))
-	f.mustDo(f.awaitReady(t.Context(), "a", testTimeout))
+	f.mustDo(awaitReady(t.Context(), f.Supervisor, "a", testTimeout))
 	if list, err := os.ReadFile(file); string(list) != string(config.FirstStart{}.Encode()) {
 		t.Errorf("the second start is declared as %q, error %v", list, err)
 	}
 
-	if err := f.awaitReady(t.Context(), "", time.Millisecond); err == nil {
+	if err := awaitReady(t.Context(), f.Supervisor, "", time.Millisecond); err == nil {
 		t.Error("the network is ready without a quorum")
 	}
 }
@@ -81,7 +82,7 @@ func TestLostValidatorCountsWithEffectiveStake(t *testing.T) {
 
 	n := startNetwork(t, dir, testManifest(t, lowered, "  paused: true")) // the chain keeps its stakes
 	must(n.Close())
-	home := filepath.Join(n.Dir(), "a")
+	home := filepath.Join(n.Dir.Path(), "a")
 	backup := filepath.Join(dir, "backup")
 	must(os.Rename(home, backup))
 
@@ -125,10 +126,10 @@ func TestOlderBuiltinNetworkIsNotEdited(t *testing.T) {
 	}
 }
 
-func storedStakes(n *Network) lifecycle.Stakes {
-	s := n.supervisor.State()
+func storedStakes(n *supervisor.Supervisor) lifecycle.Stakes {
+	s := n.State()
 
-	return stored.Stakes(n.supervisor.Dir, s.Genesis, s.ID)
+	return stored.Stakes(n.Dir, s.Genesis, s.ID)
 }
 
 // TestOldDefaultKeepsAllBlocks continues networks that have stored the default of release 0.8.0, or a choice of the user.

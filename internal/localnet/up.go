@@ -1,3 +1,8 @@
+// Package localnet runs the network of a manifest on one host, as posnet up does. Each validator is a process with its
+// own data directory and ports, and connects to the others over TCP, like the pods of a cluster.
+//
+// Up joins the parts: package supervisor runs the processes, package commands changes them, and package screen shows
+// them. The tests of an application need only package posnettest.
 package localnet
 
 import (
@@ -29,7 +34,7 @@ import (
 
 // RunOptions configure a run.
 type RunOptions struct {
-	Options
+	supervisor.Options
 	Screen      bool           // a live screen on a terminal, instead of a line for each block
 	Out         io.Writer      // receives the screen or the lines
 	Err         io.Writer      // receives warnings, unless there is a screen
@@ -41,7 +46,7 @@ type RunOptions struct {
 	// Notices are shown as warnings at the start, see manifest.Input.
 	Notices []string
 	// OnStart, if set, is called before other processes can change the network. An error ends the run.
-	OnStart func(*Network) error
+	OnStart func(*supervisor.Supervisor) error
 	// Use is called with the URL of the client API when all nodes are ready and a quorum votes. Its return
 	// ends the run. It must return when ctx ends. nil: not needed.
 	Use func(ctx context.Context, url string) error
@@ -75,11 +80,11 @@ func Up(ctx context.Context, o RunOptions) (*v1alpha1.PosNetwork, error) {
 		}
 	}
 	watcher := watch.New(time.Now())
-	network, err := Start(start)
+	network, err := supervisor.Start(start)
 	if err != nil {
 		return nil, err
 	}
-	network.supervisor.Journal.Notice(network.Name(), o.Notices...)
+	network.Journal.Notice(network.Name, o.Notices...)
 
 	if o.OnStart != nil {
 		if err := o.OnStart(network); err != nil {
@@ -87,7 +92,7 @@ func Up(ctx context.Context, o RunOptions) (*v1alpha1.PosNetwork, error) {
 		}
 	}
 
-	c := commands.Start(ctx, network.supervisor, o.source())
+	c := commands.Start(ctx, network, o.source())
 	handlers := c.Handlers()
 	handlers.Down = cancel
 	handlers.Command = o.RunCommand
@@ -97,7 +102,7 @@ func Up(ctx context.Context, o RunOptions) (*v1alpha1.PosNetwork, error) {
 	}
 
 	m := &networkMonitor{options: o, network: network, watcher: watcher, warnings: warnings}
-	lines := screen.NewLineWriter(network.Dir(), o.Out, o.Err)
+	lines := screen.NewLineWriter(network.Dir.Path(), o.Out, o.Err)
 	if !o.Screen {
 		showPrograms(network, lines)
 	}
@@ -130,21 +135,22 @@ func Up(ctx context.Context, o RunOptions) (*v1alpha1.PosNetwork, error) {
 }
 
 // use calls Use when the network is ready, and then stop.
-func (o *RunOptions) use(ctx context.Context, n *Network, c *commands.Commands, stop func()) error {
+func (o *RunOptions) use(ctx context.Context, n *supervisor.Supervisor, c *commands.Commands, stop func()) error {
 	if o.Use == nil {
 		return nil
 	}
 	defer stop()
 
-	if err := n.awaitReady(ctx, "", cmp.Or(o.Timeout, supervisor.ReadyTimeout)); err != nil {
+	// This does not wait for changes of stake, because their blocks can take until the user mines them.
+	if err := n.Await(ctx, readiness.NewWait(""), cmp.Or(o.Timeout, supervisor.ReadyTimeout), func(error) {}); err != nil {
 		return err
 	}
 
 	return o.Use(ctx, c.Info().URL)
 }
 
-func showPrograms(n *Network, v view) {
-	for _, node := range n.Validators() {
+func showPrograms(n *supervisor.Supervisor, v view) {
+	for _, node := range n.State().Nodes {
 		if node.Program != "" {
 			v.Warn(logs.Warning{Node: node.Name, Time: time.Now(), Info: true, Text: "runs " + node.Program})
 		}
@@ -152,15 +158,15 @@ func showPrograms(n *Network, v view) {
 }
 
 // warnOfShutdown reports the records that Close is about to drop. By then, notices are only logged.
-func warnOfShutdown(n *Network, v view) {
-	if records := supervisor.CountPending(n.Validators()); records > 0 {
+func warnOfShutdown(n *supervisor.Supervisor, v view) {
+	if records := supervisor.CountPending(n.State().Nodes); records > 0 {
 		text := admin.DescribeDropped("the shutdown", records)
-		n.supervisor.Journal.Notice(n.Name(), text)
-		v.Warn(logs.Warning{Node: n.Name(), Time: time.Now(), Text: text})
+		n.Journal.Notice(n.Name, text)
+		v.Warn(logs.Warning{Node: n.Name, Time: time.Now(), Text: text})
 	}
 }
 
-func (o *RunOptions) startOptions() (start Options, err error) {
+func (o *RunOptions) startOptions() (start supervisor.Options, err error) {
 	start = o.Options
 	if start.Manifest == nil {
 		start.Source = stored.BuiltinSource
@@ -197,7 +203,7 @@ func hibernatedNetwork(m *v1alpha1.PosNetwork) *v1alpha1.PosNetwork {
 // networkMonitor polls and shows a running network.
 type networkMonitor struct {
 	options  RunOptions
-	network  *Network
+	network  *supervisor.Supervisor
 	watcher  *watch.Watcher
 	warnings <-chan logs.Warning
 	last     *watch.Snapshot // nil: there was no poll yet
@@ -213,7 +219,7 @@ type view interface {
 func (m *networkMonitor) runScreen(ctx context.Context, c screen.Control) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	live := screen.NewLive(ctx, m.network.Name(), m.network.Dir(), c, m.options.Out)
+	live := screen.NewLive(ctx, m.network.Name, m.network.Dir.Path(), c, m.options.Out)
 	result := make(chan error, 1)
 	go func() {
 		defer cancel()
@@ -246,9 +252,9 @@ func (m *networkMonitor) run(ctx context.Context, v view) error {
 		case w := <-m.warnings:
 			v.Warn(w)
 		case <-next:
-			if m.network.supervisor.Dir.IsLost() {
+			if m.network.Dir.IsLost() {
 				return fmt.Errorf("network %s has stopped, because its directory %s was deleted or moved",
-					m.network.Name(), m.network.Dir())
+					m.network.Name, m.network.Dir.Path())
 			}
 
 			if !m.needsStatus() {
@@ -285,10 +291,10 @@ func (m *networkMonitor) needsStatus() bool {
 
 // poll returns a snapshot in which the advice of the conditions selects the network.
 func (m *networkMonitor) poll(ctx context.Context) *watch.Snapshot {
-	state := m.network.supervisor.State()
+	state := m.network.State()
 
 	targets := state.Network
-	targets.Flags = m.network.supervisor.Journal.Flags()
+	targets.Flags = m.network.Journal.Flags()
 	if state.Genesis != nil {
 		targets.Origin = state.Genesis.Origin
 	}
@@ -313,5 +319,5 @@ func (m *networkMonitor) timeoutError() error {
 		}
 	}
 	return fmt.Errorf("timeout of %v for height %d: %s%s",
-		m.options.Timeout, m.options.UntilHeight, reason, m.network.supervisor.ProgramNote())
+		m.options.Timeout, m.options.UntilHeight, reason, m.network.ProgramNote())
 }

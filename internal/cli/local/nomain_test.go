@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/localnet/supervisor"
 	"github.com/posnet/posnet/internal/manifest"
 )
 
@@ -18,7 +18,7 @@ func TestStartWithoutMain(t *testing.T) {
 	}
 
 	dir := filepath.Join(t.TempDir(), "networks")
-	if _, err := localnet.Start(localnet.Options{Manifest: m, Dir: dir}); err == nil || !strings.Contains(err.Error(), "validator.Main") {
+	if _, err := supervisor.Start(supervisor.Options{Manifest: m, Dir: dir}); err == nil || !strings.Contains(err.Error(), "validator.Main") {
 		t.Errorf("got %v", err)
 	}
 	if _, err := os.Stat(dir); err == nil {

@@ -15,7 +15,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/localnet/supervisor"
 	"github.com/posnet/posnet/internal/manifest"
 	"github.com/posnet/posnet/internal/manifest/document"
 	"github.com/posnet/posnet/node/genesis"
@@ -118,7 +118,7 @@ func fetchSnapshot(cmd *cobra.Command, c *endpoint.Connection) (*genesis.Snapsho
 
 	c.NoteLag(cmd.ErrOrStderr())
 
-	v, err := light.FetchVerifiedSnapshot(ctx, c.URL, light.SnapshotOptions{Network: c.Network, MaxBytes: localnet.MaxStateBytes})
+	v, err := light.FetchVerifiedSnapshot(ctx, c.URL, light.SnapshotOptions{Network: c.Network, MaxBytes: supervisor.MaxStateBytes})
 	if err != nil {
 		return nil, nil, err
 	}

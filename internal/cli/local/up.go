@@ -21,6 +21,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/localnet/admin"
+	"github.com/posnet/posnet/internal/localnet/ports"
 	"github.com/posnet/posnet/internal/localnet/validator"
 	"github.com/posnet/posnet/internal/manifest"
 	"github.com/posnet/posnet/node/blockbuilder"
@@ -34,7 +35,7 @@ type upFlags struct {
 	output               output.Format[UpResult]
 	reset, plain, pprof  bool
 	timeout              time.Duration
-	ports                localnet.Ports
+	ports                ports.Config
 	allowedHosts, nodes  []string
 	detach, tethered     bool
 	command              []string // after --
@@ -113,7 +114,7 @@ func (f *upFlags) parseArgs(cmd *cobra.Command, args []string) error {
 }
 
 func (f *upFlags) addFlags(flags *pflag.FlagSet) {
-	f.ports = localnet.DefaultPorts()
+	f.ports = ports.Defaults()
 
 	flags.StringVar(&f.dir, "dir", admin.StartDir(), "directory in which local networks are stored")
 	flags.BoolVar(&f.reset, "reset", false, "delete the chain, the checkpoints and the keys of the network first")

@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/localnet/admin"
 	"github.com/posnet/posnet/internal/localnet/state"
+	"github.com/posnet/posnet/internal/localnet/supervisor"
 )
 
 // prepareStart compares the network with the stored ones, and makes the run record how it was started.
@@ -67,9 +68,9 @@ func (f *upFlags) prepareStart(cmd *cobra.Command, o *localnet.RunOptions) error
 	start := f.describeSource(name)
 	start.Flags = append(start.Flags, f.nodeArgs(cmd, programs)...)
 	start.ByTest = admin.StartsForTest(f.dir, name)
-	o.OnStart = func(n *localnet.Network) error {
-		f.announceStart(o, len(n.Validators()))
-		return start.Write(n.Dir())
+	o.OnStart = func(n *supervisor.Supervisor) error {
+		f.announceStart(o, len(n.State().Nodes))
+		return start.Write(n.Dir.Path())
 	}
 
 	return nil

@@ -17,8 +17,8 @@ import (
 	"github.com/posnet/posnet/internal/cli/local"
 	"github.com/posnet/posnet/internal/cli/testreport"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/localnet/admin"
+	"github.com/posnet/posnet/internal/localnet/supervisor"
 	"github.com/posnet/posnet/internal/localnet/testdriver"
 	"github.com/posnet/posnet/internal/localnet/validator"
 	"github.com/posnet/posnet/internal/manifest"
@@ -163,17 +163,17 @@ func (f *testFlags) runProcesses(ctx context.Context, c testCase, r *testreport.
 	n := c.network
 	command := f.NewCommandCheck(r, p)
 
-	var running *localnet.Network
+	var running *supervisor.Supervisor
 	o := testdriver.Options{
-		Network: localnet.Options{
+		Network: supervisor.Options{
 			Manifest: n, Source: c.source, Snapshots: manifest.Snapshots{n.Spec.Ledger.Snapshot: c.snapshot},
 			Reset: true, Ports: f.ports, Programs: c.programs,
 		},
 		Test: r.Test, AllowsSlowHost: f.conformance,
-		OnStart: func(started *localnet.Network) {
+		OnStart: func(started *supervisor.Supervisor) {
 			running = started
-			command.networkDir = filepath.Dir(started.Dir())
-			all := started.Validators()
+			command.networkDir = filepath.Dir(started.Dir.Path())
+			all := started.State().Nodes
 			p.Print("test %s: network %s with %d validators, http://%s", r.Test.Name, n.Name, len(all), all[0].API)
 			if r.Programs != "" {
 				p.Print("  %s", r.Programs)
@@ -219,14 +219,14 @@ func (f *testFlags) runProcesses(ctx context.Context, c testCase, r *testreport.
 	})
 }
 
-func nodesOf(network *localnet.Network) []Node {
+func nodesOf(network *supervisor.Supervisor) []Node {
 	stakes := map[string]uint64{}
 	for _, v := range topology.Validators(&network.Manifest().Spec) {
 		stakes[v.Name] = v.Stake
 	}
 
 	var nodes []Node
-	for _, v := range network.Validators() {
+	for _, v := range network.State().Nodes {
 		nodes = append(nodes, Node{Name: v.Name, URL: v.URL(), Stake: stakes[v.Name]})
 	}
 	return nodes

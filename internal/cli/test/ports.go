@@ -9,17 +9,17 @@ import (
 
 	"github.com/posnet/posnet/internal/cli/local"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/localnet/ports"
 )
 
 // portFlags are the port flags of posnet up. The default is free ports, so that several runs do not collide.
 type portFlags struct {
-	ports   localnet.Ports
+	ports   ports.Config
 	portSet *pflag.FlagSet
 }
 
 func (f *portFlags) addPortFlags(flags *pflag.FlagSet) {
-	f.ports = localnet.Ports{Host: localnet.DefaultPorts().Host}
+	f.ports = ports.Config{Host: ports.Loopback}
 	f.portSet = local.PortFlags(&f.ports)
 
 	flags.AddFlagSet(f.portSet)
@@ -51,7 +51,7 @@ func (f *portFlags) checkPorts() (err error) {
 func RejectPortFlags(cmd *cobra.Command) {
 	cmd.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error {
 		var unknown *pflag.NotExistError
-		if errors.As(err, &unknown) && local.PortFlags(&localnet.Ports{}).Lookup(unknown.GetSpecifiedName()) != nil {
+		if errors.As(err, &unknown) && local.PortFlags(&ports.Config{}).Lookup(unknown.GetSpecifiedName()) != nil {
 			return usage.Errorf("--%s is for tests on this host: remove it, or run posnet test",
 				unknown.GetSpecifiedName())
 		}

@@ -14,7 +14,7 @@ type Change struct {
 	IsStart bool
 }
 
-// Controls start and kill validators, like a localnet.Network.
+// Controls start and kill validators, like a supervisor.Supervisor.
 type Controls interface {
 	Start(name string) error
 	Stop(name string) error

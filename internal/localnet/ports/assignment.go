@@ -18,13 +18,18 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// Config is localnet.Ports.
+// Config describes the listeners of a network. Port 0 stands for any free port.
 type Config struct {
-	Host    string
-	API     int
-	P2P     int
-	Console int
-	Metrics int
+	Host    string // of the client API and the console; p2p and metrics listen on 127.0.0.1
+	API     int    // of the first validator; the others have the next ports
+	P2P     int    // of the first validator; the others have the next ports
+	Console int    // of the first validator, and of any successor if it leaves
+	Metrics int    // of the same validator as Console
+}
+
+// Defaults returns the documented ports.
+func Defaults() Config {
+	return Config{Host: Loopback, API: 9000, P2P: 9200, Console: 9090, Metrics: 9464}
 }
 
 // HasMoved reports whether a validator has lost the port of its client API, although the user has asked for the same ports.

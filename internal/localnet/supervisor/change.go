@@ -98,6 +98,7 @@ func (s *Supervisor) changeValidator(name string, f func(*process) error) error 
 }
 
 // Apply changes the spec, and returns when new validators have been started. The reconciler makes the other changes.
+// The spec must have defaults and be valid. If it changes a field that no running network can change, nothing changes.
 func (s *Supervisor) Apply(spec *v1alpha1.PosNetworkSpec) error {
 	if err := plan.CheckRules(s.planner.options.Source, spec); err != nil {
 		return err

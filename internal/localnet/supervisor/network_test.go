@@ -3,7 +3,6 @@
 package supervisor_test
 
 import (
-	"context"
 	"errors"
 	"os"
 	"strings"
@@ -12,7 +11,9 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/localnet/readiness"
 	"github.com/posnet/posnet/internal/localnet/state"
+	"github.com/posnet/posnet/internal/localnet/supervisor"
 	"github.com/posnet/posnet/internal/testkits/await"
 )
 
@@ -21,7 +22,7 @@ func TestKeyHasOneProcess(t *testing.T) {
 
 	n.must(n.Start("a"))
 	n.edit(func(*v1alpha1.PosNetworkSpec) {})
-	if starts := n.Processes()["a"].Instance; starts != "1" {
+	if starts := n.State().Processes[0].History.Instance; starts != "1" {
 		t.Errorf("a was started %s times", starts)
 	}
 	if n.open() == nil {
@@ -49,7 +50,7 @@ func TestWipeNeedsAStop(t *testing.T) {
 
 	n.must(n.Stop("a"))
 	n.edit(func(*v1alpha1.PosNetworkSpec) {})
-	if a := n.Validators()[0]; a.PID != 0 || !a.Stopped {
+	if a := n.State().Nodes[0]; a.PID != 0 || !a.Stopped {
 		t.Fatalf("a is not stopped: %+v", a)
 	}
 
@@ -61,7 +62,7 @@ func TestWipeNeedsAStop(t *testing.T) {
 	// Its keys have signed, so this is no first start.
 	n.must(n.Start("a"))
 	n.awaitEvents("a", "first start")
-	if n.Validators()[0].Stopped {
+	if n.State().Nodes[0].Stopped {
 		t.Error("a still counts as stopped")
 	}
 }
@@ -70,14 +71,14 @@ func TestCrash(t *testing.T) {
 	n := startNetwork(t)
 
 	await.NoError(t, "the kill of a", func() error {
-		if pid := n.Validators()[0].PID; pid > 0 {
+		if pid := n.State().Nodes[0].PID; pid > 0 {
 			return syscall.Kill(pid, syscall.SIGKILL)
 		}
 		return errors.New("it has no process")
 	})
 	n.awaitEvents("a", "first start")
 
-	if p := n.Processes(); p["a"].Crashes != 1 || p["b"].Crashes != 0 {
+	if p := n.State().Processes; p[0].History.Crashes != 1 || p[1].History.Crashes != 0 {
 		t.Errorf("the processes are %+v", p)
 	}
 }
@@ -102,11 +103,11 @@ func TestPauseAndHibernate(t *testing.T) {
 
 func TestResetStopsTheOldChain(t *testing.T) {
 	n := startNetwork(t)
-	old := n.Targets()
+	old := n.State().Network
 
-	n.must(n.Reset(nil, nil))
+	n.must(n.Reset(supervisor.NewChain{}))
 	n.awaitEvents("a", "first stop first")
-	if now := n.Targets(); now.ID == old.ID || now.Nodes[0].Key == old.Nodes[0].Key || n.has("a", blocksDir) {
+	if now := n.State().Network; now.ID == old.ID || now.Nodes[0].Key == old.Nodes[0].Key || n.has("a", blocksDir) {
 		t.Error("the old chain is left")
 	}
 
@@ -118,7 +119,7 @@ func TestResetStopsTheOldChain(t *testing.T) {
 
 func TestLostKeys(t *testing.T) {
 	n := startNetwork(t)
-	old := n.Validators()[0].Key
+	old := n.State().Nodes[0].Key
 
 	n.must(os.Remove(n.path("a", "keys.json")))
 	if n.Start("a") == nil || n.has("a", "keys.json") {
@@ -128,7 +129,7 @@ func TestLostKeys(t *testing.T) {
 	n.must(os.RemoveAll(n.path("a", "")))
 	n.must(n.Start("a"))
 	n.awaitEvents("a", "first stop first")
-	if n.Validators()[0].Key == old {
+	if n.State().Nodes[0].Key == old {
 		t.Error("a has its old key")
 	}
 
@@ -147,7 +148,7 @@ func TestLeavingValidatorsKeepTheirStorage(t *testing.T) {
 		s.Validators[0].Name = "c"
 	})
 
-	if nodes := n.Validators(); len(nodes) != 3 || !nodes[1].IsArchive || nodes[2].IsArchive {
+	if nodes := n.State().Nodes; len(nodes) != 3 || !nodes[1].IsArchive || nodes[2].IsArchive {
 		t.Errorf("the nodes are %+v, want c, the archive a, and b", nodes)
 	}
 }
@@ -156,7 +157,7 @@ func TestLeavingValidatorsKeepTheirStorage(t *testing.T) {
 func TestLostDirectoryKillsValidators(t *testing.T) {
 	n := startNetwork(t)
 
-	n.must(os.Rename(n.Dir(), n.Dir()+".moved"))
+	n.must(os.Rename(n.Dir.Path(), n.Dir.Path()+".moved"))
 	n.Close()
 	n.awaitEvents("a", "first")
 }
@@ -164,9 +165,8 @@ func TestLostDirectoryKillsValidators(t *testing.T) {
 func TestSilentNetworkIsNotReady(t *testing.T) {
 	n := startNetwork(t)
 
-	ctx, cancel := context.WithTimeout(t.Context(), time.Millisecond)
-	defer cancel()
-	if err := n.WaitReady(ctx); !errors.Is(err, context.DeadlineExceeded) {
+	err := n.Await(t.Context(), readiness.NewWait(""), time.Millisecond, func(error) {})
+	if err == nil || !strings.Contains(err.Error(), "is not ready after") {
 		t.Errorf("got %v", err)
 	}
 }

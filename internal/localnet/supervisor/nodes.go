@@ -45,7 +45,8 @@ func CountPending(nodes []watch.Node) int {
 	return admin.CountPending(context.Background(), running)
 }
 
-// MaxStateBytes is localnet.MaxStateBytes.
+// MaxStateBytes limits the size of a state that is saved on this host. In addition to the accounts, it
+// contains the ids of recent unsigned records. The largest one needs 4 GB of memory.
 const MaxStateBytes = 1 << 30
 
 // FetchSnapshot returns the current accounts of the network. It needs one running validator, and no

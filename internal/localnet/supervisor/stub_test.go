@@ -12,8 +12,9 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/localnet/ports"
 	"github.com/posnet/posnet/internal/localnet/state"
+	"github.com/posnet/posnet/internal/localnet/supervisor"
 	"github.com/posnet/posnet/internal/localnet/validator"
 	"github.com/posnet/posnet/internal/manifest"
 	"github.com/posnet/posnet/internal/testkits/await"
@@ -84,9 +85,9 @@ const blocksDir = state.DataDir + "/blocks"
 
 // network runs twoValidators as stubs.
 type network struct {
-	*localnet.Network
+	*supervisor.Supervisor
 	t       *testing.T
-	options localnet.Options
+	options supervisor.Options
 }
 
 // startNetwork returns when both validators run and have data.
@@ -94,8 +95,8 @@ func startNetwork(t *testing.T) *network {
 	t.Parallel()
 
 	n := &network{t: t}
-	n.options = localnet.Options{
-		Manifest: readManifest(t, twoValidators), Dir: t.TempDir(), Ports: localnet.Ports{Host: "127.0.0.1"}, Programs: stubs(t),
+	n.options = supervisor.Options{
+		Manifest: readManifest(t, twoValidators), Dir: t.TempDir(), Ports: ports.Config{Host: "127.0.0.1"}, Programs: stubs(t),
 	}
 	n.must(n.open())
 
@@ -108,9 +109,9 @@ func startNetwork(t *testing.T) *network {
 
 // open starts the network like another posnet up.
 func (n *network) open() error {
-	started, err := localnet.Start(n.options)
+	started, err := supervisor.Start(n.options)
 	if err == nil {
-		n.Network = started
+		n.Supervisor = started
 		n.t.Cleanup(func() { started.Close() })
 	}
 	return err
@@ -130,7 +131,7 @@ func (n *network) edit(change func(*v1alpha1.PosNetworkSpec)) {
 	n.must(n.Apply(&spec))
 }
 
-func (n *network) path(name, file string) string { return filepath.Join(n.Dir(), name, file) }
+func (n *network) path(name, file string) string { return filepath.Join(n.Dir.Path(), name, file) }
 
 func (n *network) has(name, file string) bool {
 	_, err := os.Stat(n.path(name, file))

@@ -1,5 +1,8 @@
 // Package supervisor owns the processes, the ports and the plan of a network on this host. It knows no commands: package
-// commands and localnet.Network call its methods, each of which is one complete change.
+// commands and the driver of network tests call its methods, each of which is one complete change.
+//
+// A program that starts a network must call validator.Main first in main, or in TestMain, because validators are child
+// processes of the same program.
 package supervisor
 
 import (
@@ -26,20 +29,27 @@ import (
 	"github.com/posnet/posnet/node/genesis"
 )
 
-// Options are those of localnet.Options.
+// Options configure a network.
 type Options struct {
-	Manifest  *v1alpha1.PosNetwork
-	Source    string
-	Snapshots manifest.Snapshots
-	Dir       string
-	Reset     bool
+	Manifest  *v1alpha1.PosNetwork // with defaults
+	Source    string               // path of the manifest, for errors
+	Snapshots manifest.Snapshots   // for spec.ledger.snapshot of a new network
+	Dir       string               // parent of the network's directory
+	Reset     bool                 // delete the existing network first
 	Ports     ports.Config
 	LogLevel  slog.Level
-	Pprof     bool
-	Warn      func(logs.Warning)
-	Programs  map[string]string
+	Pprof     bool               // serve profiles on the metrics port, even if spec.pprof is false; it is not stored
+	Warn      func(logs.Warning) // receives warnings of the validators and of the supervisor; must not block; nil: not needed
+
+	// Programs are the paths of other builds of cmd/node, by the name of the validator that runs them. That
+	// validator may join later. Each start runs the file as it is then.
+	Programs map[string]string
+
+	// OnConnect is called for each connection to the API, Console or Metrics of a watch.Node, and its result when
+	// that ends. Connections to its Address do not count. It is called concurrently; nil: not needed.
 	OnConnect func(node string) (onClose func())
 
+	// IsDisposable is for a network that is deleted with its test. Its nodes omit fsync, except for those of Programs.
 	IsDisposable bool
 }
 
@@ -54,7 +64,7 @@ type Records struct {
 // Supervisor runs a network. Its methods are safe for concurrent use.
 type Supervisor struct {
 	Records
-	// Suspend is suspend.During. Tests replace it, to act as a host that cannot suspend processes.
+	// Suspend is validator.WhileSuspended. Tests replace it, to act as a host that cannot suspend processes.
 	Suspend func([]validator.Suspendable, func() error) error
 
 	logFile  *logs.File
@@ -78,7 +88,8 @@ type Supervisor struct {
 	isBlocked  bool        // waiting does not complete that change
 }
 
-// Start starts the processes of all validators, and does not wait for them.
+// Start starts the processes of all validators, and does not wait for them: see Await. In the background, processes
+// that exit are restarted, and the stakes of the manifest are applied to the chain.
 func Start(o Options) (*Supervisor, error) {
 	if err := o.complete(); err != nil {
 		return nil, err
@@ -197,6 +208,9 @@ func (s *Supervisor) State() State {
 	}
 	return current
 }
+
+// Manifest returns a copy of the current manifest.
+func (s *Supervisor) Manifest() *v1alpha1.PosNetwork { return s.State().Manifest.DeepCopy() }
 
 // SetFaultFile gives all nodes a fault file, also those that start later. An empty one is deleted.
 func (s *Supervisor) SetFaultFile(f faultfile.File) error {

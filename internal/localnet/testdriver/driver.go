@@ -11,19 +11,21 @@ import (
 	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/localnet/lifecycle"
 	"github.com/posnet/posnet/internal/localnet/plan"
+	"github.com/posnet/posnet/internal/localnet/supervisor"
 	"github.com/posnet/posnet/internal/localnet/testverdict"
 	"github.com/posnet/posnet/internal/localnet/watch"
 	"github.com/posnet/posnet/internal/manifest"
 	"github.com/posnet/posnet/internal/nettest"
 	"github.com/posnet/posnet/internal/nettest/loadgen"
+	"github.com/posnet/posnet/node/config/faultfile"
 )
 
 // Options describe a test.
 type Options struct {
-	Network localnet.Options
+	Network supervisor.Options
 	Test    *v1alpha1.PosTest // with defaults
 	// OnStart is called when the network runs, and OnUpdate after each observation.
-	OnStart  func(*localnet.Network)
+	OnStart  func(*supervisor.Supervisor)
 	OnUpdate func(*v1alpha1.PosTestStatus)
 	// OnFinish is called after the verdict, while the network still runs without faults and load. Each of the
 	// three can be nil.
@@ -66,7 +68,7 @@ func Run(ctx context.Context, o Options) error {
 
 func runOnce(ctx context.Context, o Options, compiled *nettest.Test) error {
 	programs := testverdict.NewProgramCheck(o.Network.Programs)
-	network, err := localnet.Start(o.Network)
+	network, err := supervisor.Start(o.Network)
 	if err != nil {
 		return err
 	}
@@ -106,7 +108,7 @@ func runOnce(ctx context.Context, o Options, compiled *nettest.Test) error {
 
 type driver struct {
 	options  Options
-	network  *localnet.Network
+	network  *supervisor.Supervisor
 	watcher  *watch.Watcher
 	compiled *nettest.Test
 	load     *loadgen.Load // nil: it does not run
@@ -121,7 +123,7 @@ type driver struct {
 func (d *driver) run(ctx context.Context) error {
 	status := &d.options.Test.Status
 	status.ObservedGeneration = d.options.Test.Generation
-	tick := time.NewTicker(watch.PollInterval(len(d.network.Validators())))
+	tick := time.NewTicker(watch.PollInterval(len(d.network.State().Nodes)))
 	defer tick.Stop()
 	for status.Verdict == "" {
 		select {
@@ -164,7 +166,7 @@ func (d *driver) observe(ctx context.Context) *nettest.Observation {
 		command = d.options.Command()
 	}
 
-	targets := d.network.Targets()
+	targets := d.network.State().Network
 	targets.Faults = d.orders.Faults
 	s := d.watcher.Poll(ctx, targets)
 	if s == nil {
@@ -173,7 +175,7 @@ func (d *driver) observe(ctx context.Context) *nettest.Observation {
 
 	o := &nettest.Observation{
 		Time: s.Time, Network: s.Manifest.DeepCopy(), Nodes: s.Polled.TestNodes(),
-		Processes: d.network.Processes(), Transitions: d.network.Transitions(), Disposable: true,
+		Processes: processesOf(d.network), Transitions: transitionsOf(d.network), Disposable: true,
 		Validators: s.Polled.Validators, Staking: s.Polled.Staking,
 		Ledger: d.watcher.PollLedger(ctx, d.orders.Ledger), ReadsBlocks: true,
 	}
@@ -186,6 +188,29 @@ func (d *driver) observe(ctx context.Context) *nettest.Observation {
 
 	o.Load, o.LoadError = observeLoad(d.load, d.orders)
 	return o
+}
+
+// processesOf returns the starts and the unexpected exits of each validator. Exits count across starts.
+func processesOf(n *supervisor.Supervisor) map[string]nettest.Process {
+	processes := map[string]nettest.Process{}
+	for _, p := range n.State().Processes {
+		if p.Stopped {
+			p.History.Instance = ""
+		}
+		processes[p.Name] = p.History
+	}
+
+	return processes
+}
+
+// transitionsOf returns the newest exits and starts of each validator, the oldest first. The lists must not be modified.
+func transitionsOf(n *supervisor.Supervisor) map[string][]nettest.Transition {
+	transitions := map[string][]nettest.Transition{}
+	for _, p := range n.State().Processes {
+		transitions[p.Name] = p.Transitions
+	}
+
+	return transitions
 }
 
 // observeLoad returns the state of a load, which can be nil, or why it has not started.
@@ -203,7 +228,7 @@ func observeLoad(l *loadgen.Load, orders nettest.Orders) (*nettest.Load, string)
 
 // obey changes the network as ordered. The faults are ordered with the next poll.
 func (d *driver) obey(status *v1alpha1.PosTestStatus) error {
-	if err := d.network.SetStartFaults(d.orders.Faults); err != nil {
+	if err := d.network.SetFaultFile(faultfile.FromOrders(d.orders.Faults)); err != nil {
 		return err
 	}
 
@@ -239,7 +264,7 @@ func (d *driver) obey(status *v1alpha1.PosTestStatus) error {
 // runLoad starts the load, or passes it the nodes that an edit has added.
 func (d *driver) runLoad() {
 	var nodes []string
-	for _, v := range d.network.Validators() {
+	for _, v := range d.network.State().Nodes {
 		nodes = append(nodes, v.Address)
 	}
 
@@ -250,7 +275,7 @@ func (d *driver) runLoad() {
 }
 
 func (d *driver) stopAndStart() error {
-	for _, change := range lifecycle.FollowTest(d.network.Validators(), d.orders.Stop) {
+	for _, change := range lifecycle.FollowTest(d.network.State().Nodes, d.orders.Stop) {
 		if err := change.Apply(d.network); err != nil {
 			return err
 		}

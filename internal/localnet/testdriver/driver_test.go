@@ -12,7 +12,8 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/localnet/ports"
+	"github.com/posnet/posnet/internal/localnet/supervisor"
 	"github.com/posnet/posnet/internal/localnet/testdriver"
 	"github.com/posnet/posnet/internal/localnet/validator"
 	"github.com/posnet/posnet/internal/manifest"
@@ -64,8 +65,8 @@ func run(t *testing.T, path, wantFailure string) (v1alpha1.Verdict, string) {
 		t.Fatal(err)
 	}
 	err = testdriver.Run(t.Context(), testdriver.Options{
-		Network: localnet.Options{Manifest: network, Source: path, Dir: t.TempDir(), Ports: localnet.Ports{Host: "127.0.0.1"}},
-		Test:    test, OnStart: func(*localnet.Network) {}, OnUpdate: func(*v1alpha1.PosTestStatus) {},
+		Network: supervisor.Options{Manifest: network, Source: path, Dir: t.TempDir(), Ports: ports.Config{Host: "127.0.0.1"}},
+		Test:    test, OnStart: func(*supervisor.Supervisor) {}, OnUpdate: func(*v1alpha1.PosTestStatus) {},
 	})
 	if err != nil {
 		t.Fatal(err)

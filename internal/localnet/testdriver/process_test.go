@@ -11,8 +11,9 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/localnet/ports"
 	"github.com/posnet/posnet/internal/localnet/state"
+	"github.com/posnet/posnet/internal/localnet/supervisor"
 	"github.com/posnet/posnet/internal/localnet/testdriver"
 	"github.com/posnet/posnet/internal/manifest"
 	"github.com/posnet/posnet/internal/nettest"
@@ -22,7 +23,7 @@ import (
 // oneStep is a test of the quickstart network.
 type oneStep struct {
 	testdriver.Options
-	network *localnet.Network
+	network *supervisor.Supervisor
 }
 
 func newOneStep(t *testing.T, step v1alpha1.TestStep) *oneStep {
@@ -36,8 +37,8 @@ func newOneStep(t *testing.T, step v1alpha1.TestStep) *oneStep {
 	step.For.Duration = await.Timeout
 
 	o := &oneStep{}
-	o.Network = localnet.Options{Manifest: n, Dir: t.TempDir(), Ports: localnet.Ports{Host: "127.0.0.1"}}
-	o.OnStart = func(started *localnet.Network) { o.network = started }
+	o.Network = supervisor.Options{Manifest: n, Dir: t.TempDir(), Ports: ports.Config{Host: "127.0.0.1"}}
+	o.OnStart = func(started *supervisor.Supervisor) { o.network = started }
 	o.Test = nettest.Default(n)
 	o.Test.Spec.Load = nil
 	o.Test.Spec.Steps = []v1alpha1.TestStep{step}
@@ -66,14 +67,14 @@ func TestCrash(t *testing.T) {
 	isKilled := false
 	o.OnUpdate = func(s *v1alpha1.PosTestStatus) {
 		if !isKilled && len(s.Steps) > 0 && s.Steps[0].StartTime != nil {
-			dave, err := os.FindProcess(o.network.Validators()[3].PID)
+			dave, err := os.FindProcess(o.network.State().Nodes[3].PID)
 			isKilled = err == nil && dave.Kill() == nil
 		}
 	}
 
 	restored := 0
 	o.OnFinish = func() {
-		for _, v := range o.network.Validators() {
+		for _, v := range o.network.State().Nodes {
 			await.NoError(t, v.Name, func() error {
 				c, err := client.Dial(t.Context(), v.Address, client.Options{})
 				if err != nil {
@@ -104,7 +105,7 @@ func TestWipe(t *testing.T) {
 	isDeleted := false
 	o.OnUpdate = func(s *v1alpha1.PosTestStatus) {
 		if len(s.Steps) > 0 {
-			_, err := os.Stat(filepath.Join(o.network.Dir(), "dave", state.DataDir))
+			_, err := os.Stat(filepath.Join(o.network.Dir.Path(), "dave", state.DataDir))
 			isDeleted = isDeleted || os.IsNotExist(err)
 		}
 	}

@@ -89,14 +89,14 @@ func (d *driver) closePrevious() {
 
 // preferCrash withdraws a verdict of OnReady if a node has crashed meanwhile. The first observation reports that.
 func (d *driver) preferCrash() {
-	if testverdict.HasCrash(d.network.Processes()) {
+	if testverdict.HasCrash(processesOf(d.network)) {
 		d.options.Test.Status = v1alpha1.PosTestStatus{}
 	}
 }
 
 // awaitReady calls OnReady when the network is ready, unless ctx ends before.
 func (d *driver) awaitReady(ctx context.Context) error {
-	tick := time.NewTicker(watch.PollInterval(len(d.network.Validators())))
+	tick := time.NewTicker(watch.PollInterval(len(d.network.State().Nodes)))
 	defer tick.Stop()
 
 	for deadline := time.Now().Add(readyTimeout); time.Now().Before(deadline); {

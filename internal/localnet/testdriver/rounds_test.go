@@ -30,11 +30,11 @@ func TestCrashBeforeCommandIsReady(t *testing.T) {
 
 	o := newOneStep(t, v1alpha1.TestStep{})
 	o.OnReady = func() {
-		if dave, err := os.FindProcess(o.network.Validators()[3].PID); err != nil || dave.Kill() != nil {
+		if dave, err := os.FindProcess(o.network.State().Nodes[3].PID); err != nil || dave.Kill() != nil {
 			t.Error("cannot kill dave")
 		}
 		await.NoError(t, "the crash", func() error {
-			if o.network.Processes()["dave"].Crashes == 0 {
+			if o.network.State().Processes[3].History.Crashes == 0 {
 				return errors.New("it is not recorded")
 			}
 			return nil

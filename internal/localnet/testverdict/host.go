@@ -14,7 +14,7 @@ const hostWindow = 20 * time.Second
 // Host finds out whether the host is too slow for any node. It relies on this process and on the stock nodes,
 // because a program of the user can be slow by its own defect.
 type Host struct {
-	Programs map[string]string // see localnet.Options
+	Programs map[string]string // see supervisor.Options
 
 	delays []delay // within hostWindow
 

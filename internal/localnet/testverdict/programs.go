@@ -13,7 +13,7 @@ import (
 
 // ProgramCheck keeps a test from passing if one of the user's programs has never run.
 type ProgramCheck struct {
-	programs  map[string]string // see localnet.Options
+	programs  map[string]string // see supervisor.Options
 	responded map[string]bool   // by name
 }
 

@@ -9,7 +9,8 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/localnet"
+	"github.com/posnet/posnet/internal/localnet/ports"
+	"github.com/posnet/posnet/internal/localnet/supervisor"
 	"github.com/posnet/posnet/internal/localnet/testdriver"
 	"github.com/posnet/posnet/internal/localnet/validator"
 	"github.com/posnet/posnet/internal/manifest"
@@ -86,7 +87,7 @@ func TestProcesses(t *testing.T) {
 	}
 
 	forEach(t, func(t *testing.T, s scenarios.Scenario, n *v1alpha1.PosNetwork, test *v1alpha1.PosTest) {
-		network := localnet.Options{Manifest: n, Dir: t.TempDir(), Ports: localnet.Ports{Host: "127.0.0.1"}}
+		network := supervisor.Options{Manifest: n, Dir: t.TempDir(), Ports: ports.Config{Host: "127.0.0.1"}}
 		if err := testdriver.Run(t.Context(), testdriver.Options{Network: network, Test: test}); err != nil {
 			t.Fatal(err)
 		}
