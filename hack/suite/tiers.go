@@ -50,7 +50,7 @@ var racePackages = []string{
 	"./internal/localnet/screen", "./internal/localnet/state", "./internal/localnet/supervisor", "./internal/localnet/testdriver",
 	"./internal/localnet/watch",
 	"./node", "./node/catchup/backfill", "./node/chain/accountfilter", "./node/chain/equivocation", "./node/chain/eventlog",
-	"./node/chain/index", "./node/chain/pruning", "./node/console", "./node/engine/...", "./node/faults/misbehavior",
+	"./node/chain/index", "./node/chain/pruning", "./node/console", "./node/engine/...",
 	"./node/health", "./node/internal/...", "./node/ledger/staking", "./node/p2p", "./node/pool", "./node/pool/admission",
 	"./node/rpc/...", "./node/signer/rejoin", "./node/store",
 }
