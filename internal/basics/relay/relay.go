@@ -14,7 +14,7 @@ import (
 func Join(ctx context.Context, client net.Conn, server *net.TCPConn) {
 	closeBoth := func() {
 		client.Close()
-		server.Close()
+		_ = server.Close() // nothing is buffered
 	}
 	defer closeBoth()
 
