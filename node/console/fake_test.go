@@ -57,13 +57,13 @@ func (f *fakeBackend) Leave(session types.PublicKey) {
 	f.departed = append(f.departed, session)
 }
 
-// allEntries returns the entries so far.
 func (f *fakeBackend) RepeatReading(types.PublicKey) {}
 
 func (f *fakeBackend) Validators(context.Context, uint64) (message.Validators, error) {
 	return message.Validators{Validators: []message.Validator{{Guests: len(f.allEntries())}}}, nil
 }
 
+// allEntries returns the entries so far.
 func (f *fakeBackend) allEntries() []entry {
 	f.mu.Lock()
 	defer f.mu.Unlock()
