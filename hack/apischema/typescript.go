@@ -23,7 +23,6 @@ var typeScriptSettings []byte
 type declarations struct {
 	Preamble                 string
 	Exports, Types, Comments map[string]string
-	Optional                 []string
 
 	schemas jsonschema.Definitions
 }
@@ -111,7 +110,7 @@ func (d declarations) objectOf(name string, s *schema) string {
 	for field := s.Properties.Oldest(); field != nil; field = field.Next() {
 		key := name + "." + field.Key
 		label := field.Key
-		if !slices.Contains(s.Required, field.Key) || slices.Contains(d.Optional, key) {
+		if !slices.Contains(s.Required, field.Key) {
 			label += "?"
 		}
 		lines = append(lines, d.comment(key, field.Value)+label+": "+d.typeOf(key, field.Value)+";")

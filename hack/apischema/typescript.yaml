@@ -81,9 +81,6 @@ types:
   Requests.events: "EventQuery & { minHeight?: number }"
   Responses.leave: Responses["join"]
 
-# Fields that older nodes omit.
-optional: [Topics.head]
-
 # Comments that replace the description of a schema.
 comments:
   ChainEvent: Something that a block did to a validator or a delegation.
@@ -95,7 +92,7 @@ comments:
   MineArgs.duration: In nanoseconds.
   Requests: The arguments of each operation.
   Responses: The response of each operation.
-  Topics.head: The height of the node's newest block. Older nodes omit it.
+  Topics.head: The height of the node's newest block.
 
 # The beginning of the file, with the types that no schema expresses.
 preamble: |

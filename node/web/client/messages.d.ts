@@ -1154,8 +1154,8 @@ export interface TestResult {
 export interface Topics {
   topics: Topic[];
   height: number;
-  /** The height of the node's newest block. Older nodes omit it. */
-  head?: number;
+  /** The height of the node's newest block. */
+  head: number;
   /** NetworkID is present if the request has "from" or the topic records or events. Heights of another
    * network, as after a reset, are unrelated. */
   networkId?: string;
