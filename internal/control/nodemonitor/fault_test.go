@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/internal/control/nodemonitor"
+	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/inprocess"
 	"github.com/posnet/posnet/node/engine"
@@ -288,14 +289,14 @@ func TestPodReplaced(t *testing.T) {
 	r.Track(alpha, w)
 	r.awaitSnapshot("all nodes are online", hasOnline(4))
 	w = monitoredNetwork(n)
-	w.Targets[2].Pod, w.Targets[2].Address, w.Targets[1].Stake = "2", "", 28
+	w.Targets[2].Instance, w.Targets[2].Address, w.Targets[1].Stake = "2", "", 28
 	r.Track(alpha, w)
 	s := r.awaitSnapshot("the new pod has no address", hasOffline(2))
 	if one := s.Nodes[2]; one.Pod != "2" || one.Issue != "" || s.Nodes[1].Stake != 28 {
 		t.Errorf("the nodes are %+v", s.Nodes)
 	}
 	w = monitoredNetwork(n)
-	w.Targets[2].Pod = "2"
+	w.Targets[2].Instance = "2"
 	r.Track(alpha, w)
 	r.awaitSnapshot("the new pod is online", hasOnline(4))
 }
@@ -338,7 +339,7 @@ func TestFirstReportDeadline(t *testing.T) {
 	defer silent.Close()
 
 	r := newMonitorWithTimeout(t, 10*time.Millisecond)
-	r.Track(alpha, nodemonitor.Network{Targets: []nodemonitor.Target{{Name: "alice", Address: silent.Addr().String()}}})
+	r.Track(alpha, nodemonitor.Network{Targets: []poll.Target{{Name: "alice", Address: silent.Addr().String()}}})
 	r.clock.AwaitPoll(t)
 
 	r.clock.Step(14 * time.Second)

@@ -26,7 +26,7 @@ import (
 // podRequests are the kinds of requests that the operator makes to pods. Each returns when it has given up.
 var podRequests = map[string]func(ctx context.Context, p *Poller, address string){
 	"status": func(ctx context.Context, p *Poller, address string) {
-		p.Poll(ctx, Network{Targets: []Target{{Name: "a", Stake: 1, Address: address}}})
+		p.Poll(ctx, Network{Targets: []poll.Target{{Name: "a", Stake: 1, Address: address}}})
 	},
 	"ledger": func(ctx context.Context, p *Poller, address string) {
 		var node poll.Node

@@ -103,11 +103,7 @@ func (p *Poller) PollLedger(ctx context.Context, o nettest.LedgerOrders) (l nett
 
 // begin returns the nodes to poll. It keeps the connections of targets that did not change.
 func (p *Poller) begin(n Network) []*poll.Node {
-	network := poll.Network{ID: n.ID, Trusted: p.options.Trusted && !p.options.IsBrief}
-	for _, t := range n.Targets {
-		target := poll.Target{Name: t.Name, Key: t.Key, Stake: t.Stake, Address: t.Address, Instance: t.Pod}
-		network.Targets = append(network.Targets, target)
-	}
+	network := poll.Network{ID: n.ID, Targets: n.Targets, Trusted: p.options.Trusted && !p.options.IsBrief}
 	p.network = n
 	nodes := p.state.Begin(network)
 

@@ -10,6 +10,7 @@ import (
 	"github.com/gorilla/websocket"
 	clocktesting "k8s.io/utils/clock/testing"
 
+	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/internal/testkits/await"
 )
 
@@ -30,7 +31,7 @@ func TestResetsDoNotHastenPolls(t *testing.T) {
 	p := w.newPoller()
 	defer p.Close()
 
-	n := Network{Targets: []Target{{Name: "a", Address: node.Listener.Addr().String(), Pod: "1"}}}
+	n := Network{Targets: []poll.Target{{Name: "a", Address: node.Listener.Addr().String(), Instance: "1"}}}
 	poll := func() (pause time.Duration) {
 		s := p.Poll(t.Context(), n)
 		p.wg.Wait() // until the loss is reported
@@ -56,7 +57,7 @@ func TestResetsDoNotHastenPolls(t *testing.T) {
 		t.Errorf("a loss after a quiet minute is polled after %v", pause)
 	}
 
-	n.Targets[0].Pod = "2"
+	n.Targets[0].Instance = "2"
 	if pause := poll(); pause != minPollInterval {
 		t.Errorf("the first loss of a new pod is polled after %v", pause)
 	}

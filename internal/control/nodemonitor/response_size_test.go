@@ -10,6 +10,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/posnet/posnet/internal/control/nodemonitor"
+	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/internal/testkits/fuzzcheck"
 	"github.com/posnet/posnet/node/types"
 )
@@ -46,7 +47,7 @@ func TestResponseSizeLimit(t *testing.T) {
 			w := nodemonitor.Network{ID: types.SumHash([]byte(name))}
 			frame := []byte(`{"id":1,"status":200,"error":"OK","response":` + response + `}`)
 			for i := range pods {
-				w.Targets = append(w.Targets, nodemonitor.Target{Name: fmt.Sprint("v", i), Stake: 1, Address: serveFrame(t, frame), Pod: "1"})
+				w.Targets = append(w.Targets, poll.Target{Name: fmt.Sprint("v", i), Stake: 1, Address: serveFrame(t, frame), Instance: "1"})
 			}
 
 			var s *nodemonitor.Snapshot

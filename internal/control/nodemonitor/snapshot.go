@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/control/conditions"
+	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/internal/manifest/stakeplan"
 	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/internal/nettest"
@@ -22,7 +23,7 @@ import (
 // Network is a network to poll.
 type Network struct {
 	ID      types.Hash // of the genesis: nodes of other networks do not count
-	Targets []Target
+	Targets []poll.Target
 
 	// StakeChanges that a Monitor submits, in this order, and signs with Authority.
 	StakeChanges []topology.StakeChange
@@ -37,15 +38,6 @@ type Network struct {
 	ConfirmedFaults []message.FaultNotice
 	// AuthorityKey is that of the genesis, also if Authority is lost; zero: earlier records are not looked for.
 	AuthorityKey types.PublicKey
-}
-
-// Target is a node to poll.
-type Target struct {
-	Name    string
-	Key     types.PublicKey // public signing key: a node with another key does not count
-	Stake   uint64          // of the spec, in tokens; 0: a full node, or a validator that is leaving
-	Address string          // host:port of the client API; empty: not known yet
-	Pod     string          // UID of the pod; a new pod has no history
 }
 
 // LoadTarget is the load generator of a test.

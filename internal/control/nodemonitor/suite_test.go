@@ -12,6 +12,7 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/control/nodemonitor"
+	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/internal/manifest"
 	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/inprocess"
@@ -97,9 +98,9 @@ func startNetwork(t *testing.T, rule string) *inprocess.Network {
 func monitoredNetwork(n *inprocess.Network) nodemonitor.Network {
 	out := nodemonitor.Network{ID: n.Genesis.Network(), Authority: n.Design.Authority}
 	for i, v := range n.Nodes {
-		out.Targets = append(out.Targets, nodemonitor.Target{
+		out.Targets = append(out.Targets, poll.Target{
 			Name: v.Name, Key: n.Design.Keys[v.Name].Sign.Public(), Address: v.Config.Listen.API,
-			Stake: uint64(n.Design.Spec.Validators[i].Stake), Pod: "1",
+			Stake: uint64(n.Design.Spec.Validators[i].Stake), Instance: "1",
 		})
 	}
 	return out

@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/internal/control/mining"
 	"github.com/posnet/posnet/internal/control/nodemonitor"
+	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/internal/localnet/admin"
 	"github.com/posnet/posnet/internal/localnet/checkpoint"
 	"github.com/posnet/posnet/internal/localnet/readiness"
@@ -76,7 +77,7 @@ func (m *model) State() (s supervisor.State) {
 	s.Genesis = m.genesis
 	s.Network = watch.Network{ID: types.Hash{1, m.resets}, Reverts: m.reverts, Manifest: m.manifest}
 	for _, v := range m.manifest.Spec.Validators {
-		node := watch.Node{Target: nodemonitor.Target{Name: v.Name}, Stopped: slices.Contains(m.chain.stopped, v.Name)}
+		node := watch.Node{Target: poll.Target{Name: v.Name}, Stopped: slices.Contains(m.chain.stopped, v.Name)}
 		if !node.Stopped {
 			node.PID = 1
 		}

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/internal/control/livefault"
-	"github.com/posnet/posnet/internal/control/nodemonitor"
+	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/internal/localnet/watch"
 	"github.com/posnet/posnet/node/rpc/message"
 )
@@ -14,9 +14,9 @@ import (
 func TestNodesOfCheckpoint(t *testing.T) {
 	m := CheckpointMoment{Faults: FaultState{Held: []string{"held"}}}
 	m.Nodes = []watch.Node{
-		{Target: nodemonitor.Target{Name: "own"}, Program: "/bin/node"},
-		{Target: nodemonitor.Target{Name: "stopped"}, Stopped: true},
-		{Target: nodemonitor.Target{Name: "held"}, Stopped: true},
+		{Target: poll.Target{Name: "own"}, Program: "/bin/node"},
+		{Target: poll.Target{Name: "stopped"}, Stopped: true},
+		{Target: poll.Target{Name: "held"}, Stopped: true},
 	}
 
 	if got := m.StoppedByUser(); !slices.Equal(got, []string{"stopped"}) {

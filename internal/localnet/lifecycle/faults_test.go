@@ -8,6 +8,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/internal/control/nodemonitor"
+	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/internal/localnet/watch"
 	"github.com/posnet/posnet/node/rpc/message"
 )
@@ -27,8 +28,8 @@ func describe(changes []Change) string {
 }
 
 var upAndDown = []watch.Node{
-	{Target: nodemonitor.Target{Name: "up"}, PID: 7},
-	{Target: nodemonitor.Target{Name: "down"}, Stopped: true},
+	{Target: poll.Target{Name: "up"}, PID: 7},
+	{Target: poll.Target{Name: "down"}, Stopped: true},
 }
 
 func TestFollowTest(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/internal/control/nodemonitor"
+	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/internal/localnet/watch"
 	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
 	"github.com/posnet/posnet/node/rpc/message"
@@ -29,7 +30,7 @@ func TestReadinessWithStrandedArchive(t *testing.T) {
 		s := &nodemonitor.Snapshot{Validators: &message.Validators{Height: 100, TotalStake: 10 + test.stake}}
 		add := func(name string, stake uint64, status message.Status) {
 			key := types.PublicKey{name[0]}
-			nodes = append(nodes, watch.Node{Target: nodemonitor.Target{Name: name}})
+			nodes = append(nodes, watch.Node{Target: poll.Target{Name: name}})
 			s.Nodes = append(s.Nodes, nodemonitor.Node{Key: key, Node: conditions.Node{Name: name, Status: &status}})
 			s.Validators.Validators = append(s.Validators.Validators, message.Validator{Name: name, Key: key, EffectiveStake: stake})
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/internal/control/nodemonitor"
+	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/internal/localnet/watch"
 	"github.com/posnet/posnet/node/health/liveness"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -39,7 +40,7 @@ func newNetwork() *network {
 		node.Standing.Counts = true
 
 		n.Nodes = append(n.Nodes, node)
-		n.targets = append(n.targets, watch.Node{Target: nodemonitor.Target{Name: name}})
+		n.targets = append(n.targets, watch.Node{Target: poll.Target{Name: name}})
 		n.Validators.Validators = append(n.Validators.Validators, message.Validator{Name: name, Key: node.Key, EffectiveStake: 1})
 	}
 	return n
@@ -186,7 +187,7 @@ func TestGoalIsTheFirstHeight(t *testing.T) {
 
 func TestCheckProcesses(t *testing.T) {
 	process := func(name string, isStopped bool, exit error) Process {
-		return Process{Node: watch.Node{Target: nodemonitor.Target{Name: name}, Stopped: isStopped}, ExitErr: exit}
+		return Process{Node: watch.Node{Target: poll.Target{Name: name}, Stopped: isStopped}, ExitErr: exit}
 	}
 	running := process("alice", false, nil)
 	stopped := process("bob", true, nil)

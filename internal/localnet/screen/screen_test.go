@@ -17,6 +17,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/control/nodemonitor"
+	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/internal/localnet/logs"
 	"github.com/posnet/posnet/internal/localnet/watch"
 	"github.com/posnet/posnet/node/health/nodestatus"
@@ -62,7 +63,7 @@ func snapshot(height int64, members ...testValidator) *watch.Snapshot {
 	st.OnlineStake, st.FaultMargin = st.TotalStake, st.TotalStake-(2*st.TotalStake/3+1)
 	for i, m := range members {
 		api := fmt.Sprintf("127.0.0.1:%d", 9000+i)
-		s.Nodes = append(s.Nodes, watch.Node{Target: nodemonitor.Target{Name: m.name, Address: api}, API: api, PID: 4000 + i})
+		s.Nodes = append(s.Nodes, watch.Node{Target: poll.Target{Name: m.name, Address: api}, API: api, PID: 4000 + i})
 		st.ValidatorStatuses = append(st.ValidatorStatuses, v1alpha1.ValidatorStatus{
 			Name: m.name, Address: api, Stake: m.stake, EffectiveStake: m.stake, Online: true, Height: height, Won: m.won,
 		})

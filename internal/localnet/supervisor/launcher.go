@@ -13,7 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/posnet/posnet/internal/basics/atomicfile"
-	"github.com/posnet/posnet/internal/control/nodemonitor"
+	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/internal/localnet/admin"
 	"github.com/posnet/posnet/internal/localnet/lifecycle"
 	"github.com/posnet/posnet/internal/localnet/logs"
@@ -57,7 +57,7 @@ func (l *launcher) assign(v *process, planned topology.Node) {
 	public := func(address string) string { return ports.ReplaceWildcard(l.relays.Public(address), l.lanIP) }
 
 	node := watch.Node{
-		Target: nodemonitor.Target{
+		Target: poll.Target{
 			Name: v.name, Key: planned.Keys.Sign, Stake: planned.Stake, Address: ports.ReplaceWildcard(listen.API, ports.Loopback),
 		},
 		API: public(listen.API), Console: public(listen.Console), Metrics: public(listen.Metrics),

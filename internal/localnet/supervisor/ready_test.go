@@ -8,6 +8,7 @@ import (
 
 	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/internal/control/nodemonitor"
+	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/internal/localnet/readiness"
 	"github.com/posnet/posnet/internal/localnet/watch"
 	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
@@ -20,7 +21,7 @@ func TestStartOutlastsAReplay(t *testing.T) {
 		start := time.Now()
 
 		current := func() (s State) {
-			s.Nodes = []watch.Node{{Target: nodemonitor.Target{Name: "a"}}, {Target: nodemonitor.Target{Name: "b"}}}
+			s.Nodes = []watch.Node{{Target: poll.Target{Name: "a"}}, {Target: poll.Target{Name: "b"}}}
 			return s
 		}
 		poll := func(State) *nodemonitor.Snapshot {

@@ -8,6 +8,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/internal/control/nodemonitor"
+	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -44,16 +45,16 @@ func (n Network) History() History { return History{n.ID, n.Reverts} }
 
 // Node is a node to poll. Its addresses are host:port, and empty if it does not listen.
 type Node struct {
-	nodemonitor.Target        // Address is that of the client API for this process
-	API                string // address of the client API for the user and other hosts
-	Console            string
-	Metrics            string
-	Pprof              bool   // Metrics also serves profiles
-	Program            string // path of the user's build of the node; empty: the stock node
-	PID                int    // process ID; 0: there is no process
-	Stopped            bool   // by the user, until started; false without a process: it will be restarted
-	IsArchive          bool   // it keeps all blocks
-	LastHeight         uint64 // of an archive when it was last stopped; 0: unknown
+	poll.Target        // Address is that of the client API for this process
+	API         string // address of the client API for the user and other hosts
+	Console     string
+	Metrics     string
+	Pprof       bool   // Metrics also serves profiles
+	Program     string // path of the user's build of the node; empty: the stock node
+	PID         int    // process ID; 0: there is no process
+	Stopped     bool   // by the user, until started; false without a process: it will be restarted
+	IsArchive   bool   // it keeps all blocks
+	LastHeight  uint64 // of an archive when it was last stopped; 0: unknown
 }
 
 // URL returns the websocket URL of the client API for the user.
