@@ -12,7 +12,7 @@ import (
 	crmetrics "sigs.k8s.io/controller-runtime/pkg/metrics"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/manifest/topology"
+	"github.com/posnet/posnet/internal/basics/quorum"
 )
 
 // Metrics of the operator, in addition to those of controller-runtime.
@@ -55,20 +55,20 @@ func setMetrics(n *v1alpha1.PosNetwork) {
 	set(totalStakeGauge, s.TotalStake)
 	set(onlineStakeGauge, s.OnlineStake)
 	set(validatorsGauge, int64(s.Validators))
-	var online, quorum, suspended int64
+	var online, hasQuorum, suspended int64
 	for _, v := range s.ValidatorStatuses {
 		if v.Online && v.Absence == "" && !v.FullNode {
 			online++
 		}
 	}
-	if topology.IsQuorum(uint64(s.OnlineStake), uint64(s.TotalStake)) {
-		quorum = 1
+	if quorum.IsReached(uint64(s.OnlineStake), uint64(s.TotalStake)) {
+		hasQuorum = 1
 	}
 	if s.Phase == v1alpha1.PhaseHibernated {
 		suspended = 1
 	}
 	set(validatorsOnlineGauge, online)
-	set(quorumGauge, quorum)
+	set(quorumGauge, hasQuorum)
 	set(suspendedGauge, suspended)
 	setLag(n)
 	values := map[metav1.ConditionStatus]float64{metav1.ConditionTrue: 1, metav1.ConditionFalse: 0, metav1.ConditionUnknown: -1}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/internal/nettest/testfault"
 )
@@ -141,7 +142,7 @@ func (f finalCheck) observeLiveness(next forecast, height int64) {
 	for _, n := range f.status.Nodes {
 		switch status := f.Nodes[n.Name].Status; {
 		case status == nil || n.Stake == 0:
-		case !topology.IsQuorum(status.OnlineStake, status.TotalStake):
+		case !quorum.IsReached(status.OnlineStake, status.TotalStake):
 			issue = n.Name + " is not connected to a quorum"
 		case n.Step != stateIdle:
 			issue = fmt.Sprintf("%s is still in round %d of height %d", n.Name, n.Round, n.Height+1)

@@ -97,7 +97,7 @@ func (g outageGuard) hasReturned(name string) bool {
 	if status == nil || !g.isQuorum(g.participants(current)) {
 		return n.Responds || n.Step == stateRemoved
 	}
-	return status.Voting && n.Height >= s.FromHeight && topology.IsQuorum(status.OnlineStake, status.TotalStake)
+	return status.Voting && n.Height >= s.FromHeight && quorum.IsReached(status.OnlineStake, status.TotalStake)
 }
 
 // spared returns the nodes that do not have the faults of the current step yet.

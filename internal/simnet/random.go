@@ -179,7 +179,7 @@ func (g *testGenerator) setRequirements(s *v1alpha1.TestStep) bool {
 	case g.mustCommit(largest):
 		s.Until = "blocks >= 3"
 		s.For = g.timeout
-	case !topology.IsQuorum(max(largest, unlisted), g.totalStake):
+	case !quorum.IsReached(max(largest, unlisted), g.totalStake):
 		s.Always = "blocks <= 1"
 	}
 
@@ -219,7 +219,7 @@ func (g *testGenerator) setStakingRequirements(s *v1alpha1.TestStep, connected u
 
 // mustCommit reports whether connected, honest validators with a stake are certain to commit blocks.
 func (g *testGenerator) mustCommit(stake uint64) bool {
-	return g.makesBlocks && topology.IsQuorum(stake, g.totalStake) && (g.hasOneRule || stake == g.totalStake)
+	return g.makesBlocks && quorum.IsReached(stake, g.totalStake) && (g.hasOneRule || stake == g.totalStake)
 }
 
 func (g *testGenerator) stake(lists ...[]string) (sum uint64) {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/internal/control/nodemonitor"
 	"github.com/posnet/posnet/internal/manifest/containers"
 	"github.com/posnet/posnet/internal/manifest/topology"
@@ -109,7 +110,7 @@ func (h *ChainHistory) hasQuorumStarted() bool {
 			started += v.Stake
 		}
 	}
-	return topology.IsQuorum(started, total)
+	return quorum.IsReached(started, total)
 }
 
 // AnnotationGivenUp of the authority's Secret is set before the first deletion of an empty chain. Its keys are then gone,
@@ -148,7 +149,7 @@ func (h *ChainHistory) NeedsNewGenesis(c Cluster, g *genesis.Genesis, specErrors
 			return false // there may be a block
 		}
 	}
-	return !topology.IsQuorum(online, total)
+	return !quorum.IsReached(online, total)
 }
 
 func hasResponded(poll *nodemonitor.Snapshot, validator string, pod *corev1.Pod) bool {

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/internal/nettest/testfault"
 )
@@ -44,8 +45,8 @@ func outlookOf(s *v1alpha1.TestStep, nodes []topology.Validator) outlook {
 
 	o := outlook{halts: true}
 	for group, stake := range connected {
-		o.halts = o.halts && !topology.IsQuorum(stake, total)
-		o.commits = o.commits || topology.IsQuorum(reliable[group], total)
+		o.halts = o.halts && !quorum.IsReached(stake, total)
+		o.commits = o.commits || quorum.IsReached(reliable[group], total)
 	}
 	return o
 }

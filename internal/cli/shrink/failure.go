@@ -7,8 +7,8 @@ import (
 	"unicode"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/internal/cli/testreport"
-	"github.com/posnet/posnet/internal/manifest/topology"
 )
 
 // failure is equal for tests that fail in the same way: they violate the same check, with the same kind of evidence,
@@ -41,7 +41,7 @@ func hasQuorum(s *v1alpha1.PosTestStatus) bool {
 	}
 
 	last := s.Timeline[len(s.Timeline)-1]
-	return topology.IsQuorum(uint64(last.ConnectedStake), uint64(last.TotalStake))
+	return quorum.IsReached(uint64(last.ConnectedStake), uint64(last.TotalStake))
 }
 
 // isIdle reports whether the test ended in the longest pause of its step, and no builder rule asked for a block.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/localnet/testdriver"
+	"github.com/posnet/posnet/internal/localnet/plan"
 	"github.com/posnet/posnet/internal/simnet"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
@@ -118,7 +118,7 @@ func TestCorrectNetworkPassesReductions(t *testing.T) {
 			single := &v1alpha1.PosTest{Spec: v1alpha1.PosTestSpec{Network: "net", Steps: []v1alpha1.TestStep{step}}}
 			for _, spec := range reductions(single, &o.Network.Spec) {
 				o.Test = &v1alpha1.PosTest{ObjectMeta: random.ObjectMeta, Spec: *spec}
-				if len(step.Censor) > 0 || testdriver.Check(o.Test, o.Network) != nil { // censor needs a load
+				if len(step.Censor) > 0 || plan.CheckTest(o.Test, o.Network) != nil { // censor needs a load
 					continue
 				}
 

@@ -6,7 +6,7 @@ import (
 	"context"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/localnet/testdriver"
+	"github.com/posnet/posnet/internal/localnet/plan"
 	"github.com/posnet/posnet/internal/simnet"
 )
 
@@ -42,7 +42,7 @@ func Shrink(ctx context.Context, o simnet.Options, onAttempt func(*v1alpha1.PosT
 
 // simulate runs a changed test. If the change has made it invalid, its status stays empty.
 func simulate(ctx context.Context, o simnet.Options) error {
-	if testdriver.Check(o.Test, o.Network) == nil {
+	if plan.CheckTest(o.Test, o.Network) == nil {
 		return simnet.Run(ctx, o)
 	}
 	return ctx.Err()

@@ -15,7 +15,7 @@ import (
 	"github.com/posnet/posnet/config/samples"
 	"github.com/posnet/posnet/internal/cli/local"
 	"github.com/posnet/posnet/internal/localnet/admin"
-	"github.com/posnet/posnet/internal/localnet/testdriver"
+	"github.com/posnet/posnet/internal/localnet/plan"
 	"github.com/posnet/posnet/internal/manifest"
 	"github.com/posnet/posnet/internal/manifest/document"
 	"github.com/posnet/posnet/internal/nettest"
@@ -106,7 +106,7 @@ func (f *testFlags) builtInCases() ([]testCase, error) {
 		if err := c.useBuiltInTest(f.errs); err != nil {
 			return nil, err
 		}
-		if err := testdriver.Check(c.test, c.network); err != nil {
+		if err := plan.CheckTest(c.test, c.network); err != nil {
 			return nil, fmt.Errorf("%s: %w", builtInSource, err)
 		}
 	}

@@ -9,7 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
-	"github.com/posnet/posnet/internal/localnet/testdriver"
+	"github.com/posnet/posnet/internal/localnet/plan"
 	"github.com/posnet/posnet/internal/manifest"
 	"github.com/posnet/posnet/internal/manifest/topology"
 )
@@ -49,7 +49,7 @@ func TestBuiltInStepsHaltAnyNetwork(t *testing.T) {
 		}
 
 		c := adaptBuiltInTest(sample.test, network)
-		if err := testdriver.Check(c.test, c.network); err != nil {
+		if err := plan.CheckTest(c.test, c.network); err != nil {
 			t.Fatal(err)
 		}
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/manifest/topology"
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/internal/nettest/testfault"
 )
 
@@ -29,12 +29,12 @@ func steadiestNode(nodes []Node, steps []v1alpha1.TestStep) Node {
 	kills := map[string]int{}
 	for _, s := range steps {
 		groups := testfault.NewNetwork(&s, names).Groups()
-		quorum := 0 // the group that has it; 0: none
+		quorumGroup := 0 // 0: none
 		stakes := map[int]uint64{}
 		for _, n := range nodes {
 			group := groups[n.Name]
-			if stakes[group] += n.Stake; topology.IsQuorum(stakes[group], total) {
-				quorum = group
+			if stakes[group] += n.Stake; quorum.IsReached(stakes[group], total) {
+				quorumGroup = group
 			}
 		}
 
@@ -43,7 +43,7 @@ func steadiestNode(nodes []Node, steps []v1alpha1.TestStep) Node {
 			if slices.Contains(killed, name) {
 				kills[name]++
 				outages[name]++
-			} else if quorum != 0 && groups[name] != quorum {
+			} else if quorumGroup != 0 && groups[name] != quorumGroup {
 				outages[name]++
 			}
 		}

@@ -11,7 +11,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/localnet/admin"
-	"github.com/posnet/posnet/internal/localnet/testdriver"
+	"github.com/posnet/posnet/internal/localnet/plan"
 	"github.com/posnet/posnet/internal/manifest"
 	"github.com/posnet/posnet/internal/nettest"
 	"github.com/posnet/posnet/internal/simnet"
@@ -77,7 +77,7 @@ func (f *testFlags) loadCases(errs io.Writer) ([]testCase, error) {
 			}
 		}
 
-		if err := testdriver.Check(c.test, c.network); err != nil {
+		if err := plan.CheckTest(c.test, c.network); err != nil {
 			return nil, fmt.Errorf("%s: test %s: %w", cmp.Or(objects.Source(c.test), c.source), c.test.Name, err)
 		}
 		if err := cmp.Or(f.checkProgramNames(c), f.CheckRepeat(c.test, &c.network.Spec)); err != nil {

@@ -5,7 +5,6 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/basics/quorum"
-	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/node/health/liveness"
 )
 
@@ -45,7 +44,7 @@ func gatherFacts(o Observation, previous v1alpha1.PosNetworkStatus) *facts {
 	}
 }
 
-func (f *facts) isQuorum(stake uint64) bool { return topology.IsQuorum(stake, f.stakes.total) }
+func (f *facts) isQuorum(stake uint64) bool { return quorum.IsReached(stake, f.stakes.total) }
 
 // faultMargin returns the stake that can go offline without loss of the quorum.
 func (f *facts) faultMargin() uint64 {

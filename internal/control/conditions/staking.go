@@ -10,7 +10,6 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/basics/quorum"
-	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/node/health/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 )
@@ -122,7 +121,7 @@ func (f *facts) inMaintenance() (back, away []string) {
 			continue
 		}
 
-		if s := n.Status; f.standings[i].Counts && topology.IsQuorum(s.OnlineStake, s.TotalStake) {
+		if s := n.Status; f.standings[i].Counts && quorum.IsReached(s.OnlineStake, s.TotalStake) {
 			back = append(back, n.Name)
 		} else {
 			away = append(away, n.Name)

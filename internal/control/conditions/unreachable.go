@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/posnet/posnet/internal/manifest/topology"
+	"github.com/posnet/posnet/internal/basics/quorum"
 )
 
 // pollDelay is how long the last poll of a ready pod can be one from before its start.
@@ -63,7 +63,7 @@ func (u unreachableNodes) message() string {
 // knows better: for example, the pods of a failed host stay ready for a minute, but it has lost its links to them.
 func (e *evaluation) isQuorumUnknown() bool {
 	seesHalt := func(n Node) bool {
-		return n.Status != nil && n.Status.Ready && !topology.IsQuorum(n.Status.OnlineStake, n.Status.TotalStake)
+		return n.Status != nil && n.Status.Ready && !quorum.IsReached(n.Status.OnlineStake, n.Status.TotalStake)
 	}
 	if e.isQuorum(e.onlineStake) || slices.ContainsFunc(e.Nodes, seesHalt) {
 		return false

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/internal/basics/quorum"
-	"github.com/posnet/posnet/internal/manifest/topology"
 )
 
 // StakeRange is the minimum and maximum stake that a validator has while stakes change, in tokens.
@@ -30,7 +29,7 @@ type stakeTotals struct{ online, total uint64 }
 
 func (t *stakeTotals) addOnline(s StakeRange)  { t.online += s.Low; t.total += s.Low }
 func (t *stakeTotals) addOffline(s StakeRange) { t.total += s.High }
-func (t *stakeTotals) isQuorum() bool          { return topology.IsQuorum(t.online, t.total) }
+func (t *stakeTotals) isQuorum() bool          { return quorum.IsReached(t.online, t.total) }
 
 // margin is positive if a quorum is online.
 func (t *stakeTotals) margin() int64 { return quorum.Margin(t.online, t.total) }

@@ -12,8 +12,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/internal/control/conditions"
-	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/node/health/archive"
 	"github.com/posnet/posnet/node/health/nodestatus"
 )
@@ -108,10 +108,10 @@ func (r Replacement) Risk() string {
 			"signed: the others that vote are new, and cannot propose yet", r.validator.Name)
 	}
 
-	if topology.IsQuorum(others, total) {
+	if quorum.IsReached(others, total) {
 		others, total = r.countVotes(func(v v1alpha1.ValidatorStatus) bool { return v.Stake > 0 }) // the rest is leaving
 	}
-	if r.validator.EffectiveStake == 0 || total == 0 || topology.IsQuorum(others, total) {
+	if r.validator.EffectiveStake == 0 || total == 0 || quorum.IsReached(others, total) {
 		return ""
 	}
 

@@ -8,7 +8,6 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/internal/control/converge"
-	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/internal/nettest/testfault"
 )
 
@@ -49,7 +48,7 @@ func (p Plan) outlook() (text string, continues bool) {
 	}
 
 	for group, stake := range stakes {
-		if !topology.IsQuorum(stake, total) { // at most one has it
+		if !quorum.IsReached(stake, total) { // at most one has it
 			continue
 		}
 

@@ -4,7 +4,7 @@ import (
 	"context"
 	"slices"
 
-	"github.com/posnet/posnet/internal/manifest/topology"
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -40,7 +40,7 @@ func (l *listCache) areNewer(head *Node, nodes []*Node) bool {
 		}
 	}
 
-	return !topology.IsQuorum(responding, total)
+	return !quorum.IsReached(responding, total)
 }
 
 // update requests the lists if they may have changed. After a failure, the next call tries again.

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/posnet/posnet/internal/manifest/topology"
+	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/node/health/liveness"
 )
 
@@ -73,14 +73,14 @@ func (p *Poller) isQuorumResponding() bool {
 		}
 	}
 
-	return topology.IsQuorum(stake, total)
+	return quorum.IsReached(stake, total)
 }
 
 // lacksQuorum reports whether a node has too few peers. On an idle chain, its height does not show that.
 func (n *Node) lacksQuorum() bool {
 	s := n.Status
 
-	return s != nil && s.TotalStake > 0 && !topology.IsQuorum(s.OnlineStake, s.TotalStake)
+	return s != nil && s.TotalStake > 0 && !quorum.IsReached(s.OnlineStake, s.TotalStake)
 }
 
 // requiredHeight is the height that a node must have to count as caught up. The node's own report is not enough: an

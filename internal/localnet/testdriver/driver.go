@@ -10,7 +10,6 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/localnet/lifecycle"
-	"github.com/posnet/posnet/internal/localnet/plan"
 	"github.com/posnet/posnet/internal/localnet/supervisor"
 	"github.com/posnet/posnet/internal/localnet/testverdict"
 	"github.com/posnet/posnet/internal/localnet/watch"
@@ -43,11 +42,6 @@ type Options struct {
 	// AllowsSlowHost is for a test of a node's correctness. Its time limits count from the last progress, and a host
 	// that is too slow causes the verdict Error.
 	AllowsSlowHost bool
-}
-
-// Check returns the errors of a test that can be found before it runs.
-func Check(t *v1alpha1.PosTest, n *v1alpha1.PosNetwork) error {
-	return plan.CheckTest(t, n)
 }
 
 // Run starts the network, runs the test, and stops the network. It sets the status of the test. An

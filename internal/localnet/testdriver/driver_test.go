@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/localnet/plan"
 	"github.com/posnet/posnet/internal/localnet/ports"
 	"github.com/posnet/posnet/internal/localnet/supervisor"
 	"github.com/posnet/posnet/internal/localnet/testdriver"
@@ -61,7 +62,7 @@ func run(t *testing.T, path, wantFailure string) (v1alpha1.Verdict, string) {
 	}
 	test, network := objects.Tests[0], objects.Networks[0]
 	removeSpeedLimits(test, wantFailure)
-	if err := testdriver.Check(test, network); err != nil {
+	if err := plan.CheckTest(test, network); err != nil {
 		t.Fatal(err)
 	}
 	err = testdriver.Run(t.Context(), testdriver.Options{

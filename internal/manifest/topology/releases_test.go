@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/localnet/testdriver"
+	"github.com/posnet/posnet/internal/localnet/plan"
 	"github.com/posnet/posnet/internal/manifest"
 	"github.com/posnet/posnet/internal/manifest/speccheck"
 	"github.com/posnet/posnet/internal/manifest/topology"
@@ -122,7 +122,7 @@ func checkTest(t *testing.T, test *v1alpha1.PosTest, n *v1alpha1.PosNetwork, nee
 		t.Error(err)
 	}
 
-	if err := testdriver.Check(test, n); (err != nil) != needsCluster {
+	if err := plan.CheckTest(test, n); (err != nil) != needsCluster {
 		t.Errorf("a laptop returns the error %v, but whether the test needs a cluster is %t", err, needsCluster)
 	}
 }

@@ -9,7 +9,6 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/node/config"
 )
 
@@ -69,9 +68,6 @@ func ValidatorNames(spec *v1alpha1.PosNetworkSpec) []string {
 	}
 	return names
 }
-
-// IsQuorum reports whether a stake is enough to commit blocks: more than two thirds of the total.
-func IsQuorum(stake, total uint64) bool { return quorum.IsReached(stake, total) }
 
 // builder returns the builder rule and its limits. Fields that are set in o, which may be nil, replace those of b.
 func builder(b v1alpha1.Builder, o *v1alpha1.BuilderOverride) config.Builder {

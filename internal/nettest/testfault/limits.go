@@ -86,7 +86,7 @@ func CheckStake(faults []Fault, nodes []topology.Validator) error {
 			equivocating, total)
 	}
 	for _, name := range Listed(faults, Wipe) {
-		if stake := honest[groups[name]]; !topology.IsQuorum(stake, total) {
+		if stake := honest[groups[name]]; !quorum.IsReached(stake, total) {
 			return fmt.Errorf("the others cannot restore %s after wipe: it reaches %d of %d stake without faults, "+
 				"and %d is needed", name, stake, total, quorum.Needed(total))
 		}

@@ -10,9 +10,6 @@ import (
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
-// Link is what happens to the messages from one node to another.
-type Link = faultfile.Link
-
 // Network is the nodes of a network under faults.
 type Network struct {
 	rules   faultfile.File
@@ -68,7 +65,7 @@ func (f Fault) Rule() faultfile.Fault {
 }
 
 // Link returns the fault of the messages from one node to another.
-func (n Network) Link(from, to string) Link {
+func (n Network) Link(from, to string) faultfile.Link {
 	if n.spares(from) && n.spares(to) {
 		return n.earlier.Link(from, to)
 	}

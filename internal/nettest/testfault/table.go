@@ -59,7 +59,7 @@ type Kind struct {
 // LinkFault describes a fault that changes the links between nodes.
 type LinkFault struct {
 	// Is reports whether a link has a fault of this kind.
-	Is func(Link) bool
+	Is func(faultfile.Link) bool
 	// Evidence describes the confirmed fault, with a number of links such as "2 links".
 	Evidence func(s *step, links string) string
 	// NoEffect is the error for a step in which it changes no link.
@@ -116,7 +116,7 @@ var Kinds = []*Kind{
 		Lists:  cutLists,
 		Remove: func(s *step) { s.Cut = nil },
 		Links: &LinkFault{
-			Is: func(l Link) bool { return l.Cut },
+			Is: func(l faultfile.Link) bool { return l.Cut },
 			Evidence: func(_ *step, links string) string {
 				return "the senders on " + links + " report that they drop all messages"
 			},
@@ -203,7 +203,7 @@ var Kinds = []*Kind{
 		Lists:  delayLists,
 		Remove: func(s *step) { s.Delay = nil },
 		Links: &LinkFault{
-			Is: func(l Link) bool { return l.Delay > 0 },
+			Is: func(l faultfile.Link) bool { return l.Delay > 0 },
 			Evidence: func(s *step, links string) string {
 				return fmt.Sprintf("both ends of %s report a delay of %v", links, s.Delay.By.Duration)
 			},
@@ -228,7 +228,7 @@ func listing(field func(*step) *[]string, k Kind) *Kind {
 	return &k
 }
 
-func isDisconnected(l Link) bool { return l.Disconnected }
+func isDisconnected(l faultfile.Link) bool { return l.Disconnected }
 
 func silentLinks(_ *step, links string) string {
 	return "both ends of " + links + " report that no message crosses"

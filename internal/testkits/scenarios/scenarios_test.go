@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/localnet/plan"
 	"github.com/posnet/posnet/internal/localnet/ports"
 	"github.com/posnet/posnet/internal/localnet/supervisor"
 	"github.com/posnet/posnet/internal/localnet/testdriver"
@@ -44,7 +45,7 @@ func forEach(t *testing.T, run func(*testing.T, scenarios.Scenario, *v1alpha1.Po
 
 			objects, refusal := manifest.LoadObjects([]string{dir})
 			if refusal == nil {
-				refusal = testdriver.Check(objects.Tests[0], objects.Networks[0])
+				refusal = plan.CheckTest(objects.Tests[0], objects.Networks[0])
 			}
 
 			if refusal == nil {
