@@ -83,7 +83,7 @@ var safetyRules = []string{
 	"node/keys.go",
 	"node/signer/rejoin/observation.go",
 	"node/signer/rejoin/rounds.go",
-	"node/signer/rejoin/rule.go",
+	"node/signer/rejoin/floorrule.go",
 	"node/signer/rejoin/witnesses.go",
 	"node/signer/rejoin/lostdata.go",
 	// It is alive and ready.

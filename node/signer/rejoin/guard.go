@@ -1,7 +1,7 @@
 // Package rejoin decides when a validator without double-sign state may vote again, so that it does not equivocate.
 //
-// An observer suspends voting while the validator watches the network, and a Rule finds the heights and rounds at which it
-// may sign. Guard joins both with the signer and the core, and explains what the validator waits for.
+// An observer suspends voting while the validator watches the network, and a floorRule finds the heights and rounds at
+// which it may sign. Guard joins both with the signer and the core, and explains what the validator waits for.
 package rejoin
 
 import (
@@ -48,8 +48,8 @@ type Config struct {
 // Guard tells the core when this validator may vote. Only the main loop may call it, unless a method says otherwise.
 type Guard struct {
 	Config
-	guard  *observer
-	rejoin *Rule
+	observer  *observer
+	floorRule *floorRule
 
 	chainLost    atomic.Bool                 // see MayHaveLostChain
 	reason       atomic.Pointer[explanation] // why this validator does not vote
@@ -61,10 +61,10 @@ type Guard struct {
 // NewGuard returns a Guard. It suspends voting if the double-sign state is missing or damaged.
 func NewGuard(c Config) *Guard {
 	g := &Guard{Config: c}
-	g.rejoin = New(floorConfig{
+	g.floorRule = newFloorRule(floorConfig{
 		Self: c.Self, ProposeTimeout: c.ProposeTimeout, Peers: c.Peers, Strict: c.AskForBlock != nil,
 	})
-	g.guard = newObserver(observerConfig{
+	g.observer = newObserver(observerConfig{
 		Self: c.Self, Configured: c.Configured, FirstStart: c.FirstStart, HasStarted: c.HasStarted, ProposeTimeout: c.ProposeTimeout,
 		Peers: c.Peers, Clock: c.Clock, Logger: c.Logger,
 		RequestVotes: g.requestVotes,
@@ -85,32 +85,32 @@ func (g *Guard) Start() {
 }
 
 // Suspended reports whether this validator must not vote. Any goroutine may call it.
-func (g *Guard) Suspended() bool { return g.guard.Suspended() }
+func (g *Guard) Suspended() bool { return g.observer.Suspended() }
 
 // MayHaveLostChain reports whether this node may have had blocks that it does not know of. Any goroutine may call it.
 func (g *Guard) MayHaveLostChain() bool { return g.Suspended() && g.chainLost.Load() }
 
 // SetFirstStart replaces Config.FirstStart. It has no effect on a validator that votes.
-func (g *Guard) SetFirstStart(firstStart bool) { g.guard.FirstStart = firstStart }
+func (g *Guard) SetFirstStart(firstStart bool) { g.observer.FirstStart = firstStart }
 
 // SetHasStarted replaces Config.HasStarted. It has no effect on a validator that votes.
-func (g *Guard) SetHasStarted(hasStarted bool) { g.guard.HasStarted = hasStarted }
+func (g *Guard) SetHasStarted(hasStarted bool) { g.observer.HasStarted = hasStarted }
 
 // SetPeers replaces Config.Configured.
-func (g *Guard) SetPeers(keys []types.PublicKey) { g.guard.Configured = keys }
+func (g *Guard) SetPeers(keys []types.PublicKey) { g.observer.Configured = keys }
 
 // ObserveOwnVote takes the height of a verified vote of this validator that a peer has sent. The main loop must not
 // call it.
 func (g *Guard) ObserveOwnVote(height uint64) {
 	if g.Suspended() {
-		g.Enqueue(func() { g.guard.ObserveOwnVote(height) })
+		g.Enqueue(func() { g.observer.ObserveOwnVote(height) })
 	}
 }
 
 // Check lets this validator vote once that is safe.
 func (g *Guard) Check() {
 	g.updateChainLost()
-	if !g.guard.Check(g.Chain.Head().Height, g.Chain.Next().Validators) {
+	if !g.observer.Check(g.Chain.Head().Height, g.Chain.Next().Validators) {
 		return
 	}
 

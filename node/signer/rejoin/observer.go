@@ -45,59 +45,59 @@ type observer struct {
 
 // newObserver returns an observer. It suspends voting if the double-sign state is missing or damaged.
 func newObserver(c observerConfig, stateLost bool) *observer {
-	g := &observer{observerConfig: c}
-	g.suspended.Store(stateLost)
-	return g
+	o := &observer{observerConfig: c}
+	o.suspended.Store(stateLost)
+	return o
 }
 
 // Suspended reports whether this validator must not vote.
-func (g *observer) Suspended() bool { return g.suspended.Load() }
+func (o *observer) Suspended() bool { return o.suspended.Load() }
 
 // ObserveOwnVote records that a peer has a vote of this validator.
-func (g *observer) ObserveOwnVote(height uint64) {
-	g.observed.addOwnVote(height)
+func (o *observer) ObserveOwnVote(height uint64) {
+	o.observed.addOwnVote(height)
 }
 
 // Check ends the suspension if voting is safe, and reports whether it did. Call it after each
 // report of a peer and each commit, with the height of the chain and the next validators.
-func (g *observer) Check(head uint64, validators *types.ValidatorSet) (ended bool) {
-	if !g.Suspended() {
+func (o *observer) Check(head uint64, validators *types.ValidatorSet) (ended bool) {
+	if !o.Suspended() {
 		return false
 	}
 
-	v := g.view(head, validators)
-	if awaitsEcho := g.observed.addReports(v); awaitsEcho {
-		g.Clock.AfterFunc(voteEchoTimeout, g.Recheck)
+	v := o.view(head, validators)
+	if awaitsEcho := o.observed.addReports(v); awaitsEcho {
+		o.Clock.AfterFunc(voteEchoTimeout, o.Recheck)
 	}
-	if needsVotes := g.observed.addSync(v); needsVotes && g.RequestVotes != nil {
-		g.RequestVotes()
-		g.Clock.AfterFunc(voteEchoTimeout, g.Recheck)
+	if needsVotes := o.observed.addSync(v); needsVotes && o.RequestVotes != nil {
+		o.RequestVotes()
+		o.Clock.AfterFunc(voteEchoTimeout, o.Recheck)
 	}
 
-	result := g.observed.decide(v, g.observerConfig)
-	if mayVote := result == vote || (result == askPermit && g.Permit()); !mayVote {
+	result := o.observed.decide(v, o.observerConfig)
+	if mayVote := result == vote || (result == askPermit && o.Permit()); !mayVote {
 		return false
 	}
 
-	if g.observed.maxSignedHeight > 0 {
-		g.Logger.Info("double-sign protection ended, this validator votes", "height", head+1)
+	if o.observed.maxSignedHeight > 0 {
+		o.Logger.Info("double-sign protection ended, this validator votes", "height", head+1)
 	}
-	g.suspended.Store(false)
+	o.suspended.Store(false)
 	return true
 }
 
 // Awaited returns the peers whose reports or blocks the validator lacks, or nil if it has enough.
-func (g *observer) Awaited(head uint64, validators *types.ValidatorSet) []types.PublicKey {
-	return g.view(head, validators).awaited()
+func (o *observer) Awaited(head uint64, validators *types.ValidatorSet) []types.PublicKey {
+	return o.view(head, validators).awaited()
 }
 
-func (g *observer) view(head uint64, validators *types.ValidatorSet) view {
+func (o *observer) view(head uint64, validators *types.ValidatorSet) view {
 	v := view{
-		self: g.Self, head: head, validators: validators,
-		announced: g.Peers.Heights(head, validators).Announced, now: g.Clock.Now(),
+		self: o.Self, head: head, validators: validators,
+		announced: o.Peers.Heights(head, validators).Announced, now: o.Clock.Now(),
 	}
-	for _, key := range otherNodes(g.Self, validators, g.Configured) {
-		v.others = append(v.others, g.Peers.Get(key))
+	for _, key := range otherNodes(o.Self, validators, o.Configured) {
+		v.others = append(v.others, o.Peers.Get(key))
 	}
 
 	return v

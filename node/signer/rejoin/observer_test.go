@@ -15,7 +15,7 @@ const observerTimeout = time.Second
 
 func key(i int) types.PublicKey { return types.PublicKey{byte(i + 1)} }
 
-// fixture is a guard of validator 0.
+// fixture is an observer of validator 0.
 type fixture struct {
 	*observer
 	t          *testing.T

@@ -85,7 +85,7 @@ func (g *Guard) suspensionReason() string {
 
 	awaited := g.awaitedChains()
 	if len(awaited) == 0 {
-		awaited = g.guard.Awaited(g.Chain.Head().Height, validators)
+		awaited = g.observer.Awaited(g.Chain.Head().Height, validators)
 	}
 
 	switch {
@@ -93,7 +93,7 @@ func (g *Guard) suspensionReason() string {
 		return "the chain has had blocks, but no peer has them: see the condition ChainLost of the PosNetwork"
 	case len(awaited) == 0:
 		return g.rejoinReason()
-	case g.guard.FirstStart:
+	case g.observer.FirstStart:
 		return "this validator waits for " + g.listPeers(awaited) + " before its first vote"
 	}
 	return fmt.Sprintf("this validator has no double-sign state and waits for the chain of %s: "+
@@ -106,7 +106,7 @@ func (g *Guard) rejoinReason() string {
 	const reason = "this validator has no double-sign state: it votes after two more blocks, " +
 		"or after ten propose timeouts without a block"
 
-	unproven := g.rejoin.Unproven(g.rejoinHeight())
+	unproven := g.floorRule.Unproven(g.nextHeight())
 	if len(unproven) == 0 {
 		return reason
 	}

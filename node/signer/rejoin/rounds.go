@@ -15,7 +15,7 @@ const (
 //
 // A quorum had reached the round before the validator's own. Without the validator and the liars, more than a third
 // of the stake remains, and confirms that round or is missing.
-func (r *Rule) highestRound(h Height, missing []types.PublicKey) uint32 {
+func (r *floorRule) highestRound(h nextHeight, missing []types.PublicKey) uint32 {
 	rounds := map[types.PublicKey]uint32{}
 	for _, key := range r.others(h) {
 		if s := r.reports[key]; s.Height == h.Number {
@@ -42,7 +42,7 @@ func (r *Rule) highestRound(h Height, missing []types.PublicKey) uint32 {
 }
 
 // confirms reports whether validators with this stake confirm a round.
-func (r *Rule) confirms(validators *types.ValidatorSet, stake uint64) bool {
+func (r *floorRule) confirms(validators *types.ValidatorSet, stake uint64) bool {
 	if !isQuorumWithout(validators, r.config.Self) {
 		return stake > validators.Total()/leaderConfirmationDivisor
 	}

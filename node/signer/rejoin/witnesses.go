@@ -17,7 +17,7 @@ import (
 //   - No validator and no configured peer is silent or ahead.
 //
 // The result is final: the validator has signed nothing since. But at a decided height, a peer may still get its disk back.
-func (r *Rule) Awaited(h Height, configured []types.PublicKey) []types.PublicKey {
+func (r *floorRule) Awaited(h nextHeight, configured []types.PublicKey) []types.PublicKey {
 	if r.hasFoundEnd {
 		return nil
 	}
@@ -39,12 +39,12 @@ func (r *Rule) Awaited(h Height, configured []types.PublicKey) []types.PublicKey
 }
 
 // mayBeAhead reports whether a peer may have the block of a height. A suspended one may have fetched it since its report.
-func mayBeAhead(p peers.Peer, h Height) bool {
+func mayBeAhead(p peers.Peer, h nextHeight) bool {
 	return !p.Reported || p.LastHeight >= h.Number || p.Voting == peers.VotingSuspended && !p.Connected
 }
 
 // isWitness reports whether a validator had signed nothing above a height when this one started.
-func (r *Rule) isWitness(key types.PublicKey, h Height) bool {
+func (r *floorRule) isWitness(key types.PublicKey, h nextHeight) bool {
 	p := r.config.Peers.Get(key)
 	return p.Voting == peers.VotingAllowed && p.VotingSince < h.Number
 }

@@ -28,7 +28,7 @@ func TestWitness(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			parttest.Run(t, func(t *testing.T, n *parttest.Node) {
-				r := New(floorConfig{Self: n.Self, Peers: n.Peers})
+				r := newFloorRule(floorConfig{Self: n.Self, Peers: n.Peers})
 				carol := parttest.Key("carol")
 
 				n.Peers.Report(parttest.Key("bob"), new(voting(head)))
@@ -40,7 +40,7 @@ func TestWitness(t *testing.T) {
 				}
 
 				validators := n.Chain.Next().Validators
-				awaited := r.Awaited(Height{Number: head + 1, Validators: validators, Next: validators}, []types.PublicKey{carol})
+				awaited := r.Awaited(nextHeight{Number: head + 1, Validators: validators, Next: validators}, []types.PublicKey{carol})
 				if (len(awaited) == 0) != c.want {
 					t.Errorf("it waits for %v", awaited)
 				}
@@ -54,7 +54,7 @@ func TestWitness(t *testing.T) {
 func TestSignersOfASecondChainAreNoWitnesses(t *testing.T) {
 	for _, hasReported := range []bool{true, false} {
 		parttest.Run(t, func(t *testing.T, n *parttest.Node) {
-			r := New(floorConfig{Self: n.Self, Peers: n.Peers})
+			r := newFloorRule(floorConfig{Self: n.Self, Peers: n.Peers})
 			for _, name := range []string{"bob", "carol", "dave"} {
 				n.Peers.Report(parttest.Key(name), &peers.Status{})
 				r.ObserveSigned(parttest.Key(name), 1)
@@ -66,7 +66,7 @@ func TestSignersOfASecondChainAreNoWitnesses(t *testing.T) {
 			}
 
 			validators := n.Chain.Next().Validators
-			awaited := r.Awaited(Height{Number: 1, Validators: validators, Next: validators}, []types.PublicKey{joined})
+			awaited := r.Awaited(nextHeight{Number: 1, Validators: validators, Next: validators}, []types.PublicKey{joined})
 			if len(awaited) == 0 {
 				t.Errorf("with a report: %v: it waits for no peer", hasReported)
 			}

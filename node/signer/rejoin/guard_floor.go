@@ -6,23 +6,23 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-func (g *Guard) rejoinHeight() Height {
+func (g *Guard) nextHeight() nextHeight {
 	next := g.Chain.Next()
-	return Height{Number: next.Height, Validators: next.Validators, Next: next.NextValidators, IsDecided: g.lacksFirstBlock()}
+	return nextHeight{Number: next.Height, Validators: next.Validators, Next: next.NextValidators, IsDecided: g.lacksFirstBlock()}
 }
 
 // lacksFirstBlock reports whether this node waits for block 1, which is known to have existed.
 func (g *Guard) lacksFirstBlock() bool {
-	return g.guard.HasStarted && !g.guard.FirstStart && g.Chain.Head().Height == 0
+	return g.observer.HasStarted && !g.observer.FirstStart && g.Chain.Head().Height == 0
 }
 
 // awaitedChains returns the peers that may have blocks which this node has lost.
 func (g *Guard) awaitedChains() []types.PublicKey {
-	if !g.Suspended() || g.guard.FirstStart {
+	if !g.Suspended() || g.observer.FirstStart {
 		return nil
 	}
 
-	return g.rejoin.Awaited(g.rejoinHeight(), g.guard.Configured)
+	return g.floorRule.Awaited(g.nextHeight(), g.observer.Configured)
 }
 
 // updateChainLost publishes the result of MayHaveLostChain.
@@ -34,7 +34,7 @@ func (g *Guard) updateChainLost() {
 // ObserveRound takes the round status of a peer. The main loop must not call it.
 func (g *Guard) ObserveRound(from types.PublicKey, s consensus.RoundStatus) {
 	if g.Suspended() {
-		g.Enqueue(func() { g.rejoin.Observe(from, s) })
+		g.Enqueue(func() { g.floorRule.Observe(from, s) })
 	}
 }
 
@@ -42,18 +42,18 @@ func (g *Guard) ObserveRound(from types.PublicKey, s consensus.RoundStatus) {
 func (g *Guard) ObserveSigned(m types.SignedMessage) {
 	if g.Suspended() {
 		height, validator, _ := m.Signed()
-		g.rejoin.ObserveSigned(validator, height)
+		g.floorRule.ObserveSigned(validator, height)
 	}
 }
 
 // permitVoting implements observerConfig.Permit.
 func (g *Guard) permitVoting() bool {
-	floor, ok := g.rejoin.Check(g.rejoinHeight(), g.guard.Configured, g.Clock.Now())
+	floor, ok := g.floorRule.Check(g.nextHeight(), g.observer.Configured, g.Clock.Now())
 	if !ok || floor == (signer.Floor{}) {
 		return ok
 	}
 
-	floor = LowerFloor(floor, g.Chain.Next().Height)
+	floor = lowerFloor(floor, g.Chain.Next().Height)
 	if err := g.Signer.SetFloor(floor); err != nil {
 		g.Fail(err)
 		return false
@@ -68,7 +68,7 @@ func (g *Guard) permitVoting() bool {
 // StartHeight prepares the height above the head, before the core starts it.
 func (g *Guard) StartHeight() {
 	floor := g.Signer.Floor()
-	if lower := LowerFloor(floor, g.Chain.Next().Height); lower != floor {
+	if lower := lowerFloor(floor, g.Chain.Next().Height); lower != floor {
 		if err := g.Signer.SetFloor(lower); err != nil {
 			g.Fail(err)
 		}
@@ -101,7 +101,7 @@ func (g *Guard) PrevoteAtFloor() (a consensus.Sign, ok bool) {
 
 // RequestBlock asks the other validators for the next block if this one cannot vote without it.
 func (g *Guard) RequestBlock() {
-	if height := g.Chain.Next().Height; g.AskForBlock != nil && g.Suspended() && g.rejoin.NeedsBlocks(height) {
+	if height := g.Chain.Next().Height; g.AskForBlock != nil && g.Suspended() && g.floorRule.NeedsBlocks(height) {
 		g.AskForBlock(height)
 	}
 }

@@ -10,10 +10,10 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// A Rule decides where a validator without double-sign state may sign. It never signs where it may have signed
+// A floorRule decides where a validator without double-sign state may sign. It never signs where it may have signed
 // before, as long as it has less than a third of the current stake together with the validators that lie.
 //
-// The validator first finds the end of the chain, and with it the current stakes: see Rule.Awaited.
+// The validator first finds the end of the chain, and with it the current stakes: see floorRule.Awaited.
 //
 // Each peer reports the height and round that it has reached after the validator has started. Two facts limit
 // how far the validator can have been ahead of these reports:
@@ -38,7 +38,7 @@ const (
 	maxRound = 1 << 30
 )
 
-// floorConfig is the configuration of a Rule.
+// floorConfig is the configuration of a floorRule.
 type floorConfig struct {
 	Self           types.PublicKey
 	ProposeTimeout time.Duration
@@ -48,15 +48,15 @@ type floorConfig struct {
 	Strict bool
 }
 
-// Height is the height above the validator's newest block.
-type Height struct {
+// nextHeight is the height above the validator's newest block.
+type nextHeight struct {
 	Number           uint64
 	Validators, Next *types.ValidatorSet // of this height and the next
 	IsDecided        bool                // its block is known to have existed, so this is not the end of the chain
 }
 
-// Rule collects the reports of peers. It is not safe for concurrent use.
-type Rule struct {
+// floorRule collects the reports of peers. It is not safe for concurrent use.
+type floorRule struct {
 	config   floorConfig
 	reports  map[types.PublicKey]consensus.RoundStatus
 	signedAt map[types.PublicKey]uint64 // the greatest height
@@ -66,9 +66,9 @@ type Rule struct {
 	lastUnsafe  uint64    // the greatest height at which the validator may have signed; 0 while that is unknown
 }
 
-// New returns the rule of a validator that has just started.
-func New(c floorConfig) *Rule {
-	return &Rule{
+// newFloorRule returns the rule of a validator that has just started.
+func newFloorRule(c floorConfig) *floorRule {
+	return &floorRule{
 		config:   c,
 		reports:  map[types.PublicKey]consensus.RoundStatus{},
 		signedAt: map[types.PublicKey]uint64{},
@@ -76,7 +76,7 @@ func New(c floorConfig) *Rule {
 }
 
 // Observe records the report of a peer. Only its lowest one matters: the validator has signed nothing since.
-func (r *Rule) Observe(from types.PublicKey, s consensus.RoundStatus) {
+func (r *floorRule) Observe(from types.PublicKey, s consensus.RoundStatus) {
 	if first, ok := r.reports[from]; !ok || s.Height < first.Height {
 		s.Round = min(s.Round, maxRound)
 		r.reports[from] = s
@@ -84,17 +84,17 @@ func (r *Rule) Observe(from types.PublicKey, s consensus.RoundStatus) {
 }
 
 // ObserveSigned records a verified message of a validator.
-func (r *Rule) ObserveSigned(validator types.PublicKey, height uint64) {
+func (r *floorRule) ObserveSigned(validator types.PublicKey, height uint64) {
 	r.signedAt[validator] = max(r.signedAt[validator], height)
 }
 
 // NeedsBlocks reports whether more blocks, or the attempt to make them, would let the validator vote.
-func (r *Rule) NeedsBlocks(height uint64) bool {
+func (r *floorRule) NeedsBlocks(height uint64) bool {
 	return height <= r.lastUnsafe || r.lastUnsafe == 0 && !r.witnessedAt.IsZero()
 }
 
 // Unproven returns the validators that are no witnesses, if the others are too few. Waiting does not help then.
-func (r *Rule) Unproven(h Height) []types.PublicKey {
+func (r *floorRule) Unproven(h nextHeight) []types.PublicKey {
 	if unproven := r.unproven(h); len(r.missing(h)) > 0 && !r.hasWitnesses(h, unproven) {
 		return unproven
 	}
@@ -103,7 +103,7 @@ func (r *Rule) Unproven(h Height) []types.PublicKey {
 }
 
 // missing returns the validators that have not reported, or only greater heights.
-func (r *Rule) missing(h Height) []types.PublicKey {
+func (r *floorRule) missing(h nextHeight) []types.PublicKey {
 	return slices.DeleteFunc(r.others(h), func(key types.PublicKey) bool {
 		s, ok := r.reports[key]
 		return ok && s.Height <= h.Number
@@ -111,7 +111,7 @@ func (r *Rule) missing(h Height) []types.PublicKey {
 }
 
 // Check reports whether the validator may sign from now on. If so, it must first store the floor, unless that is zero.
-func (r *Rule) Check(h Height, configured []types.PublicKey, now time.Time) (floor signer.Floor, ok bool) {
+func (r *floorRule) Check(h nextHeight, configured []types.PublicKey, now time.Time) (floor signer.Floor, ok bool) {
 	missing := r.missing(h)
 	if r.witnessedAt.IsZero() && r.hasWitnesses(h, missing) {
 		r.witnessedAt = now
@@ -144,9 +144,9 @@ func (r *Rule) Check(h Height, configured []types.PublicKey, now time.Time) (flo
 	return signer.Floor{Height: r.lastUnsafe, Round: r.highestRound(h, missing) + roundMargin}, true
 }
 
-// LowerFloor returns the floor that suffices at a height. No quorum had reached the last height of a floor, so the
+// lowerFloor returns the floor that suffices at a height. No quorum had reached the last height of a floor, so the
 // validator had not left its first round.
-func LowerFloor(floor signer.Floor, height uint64) signer.Floor {
+func lowerFloor(floor signer.Floor, height uint64) signer.Floor {
 	if height == floor.Height {
 		floor.Round = min(floor.Round, roundMargin)
 	}
@@ -155,18 +155,18 @@ func LowerFloor(floor signer.Floor, height uint64) signer.Floor {
 }
 
 // hasWitnesses reports whether each quorum has another member than this validator and the absent ones.
-func (r *Rule) hasWitnesses(h Height, absent []types.PublicKey) bool {
+func (r *floorRule) hasWitnesses(h nextHeight, absent []types.PublicKey) bool {
 	return len(absent) == 0 || !r.isQuorumWith(h, absent)
 }
 
 // isQuorumWith reports whether this validator and some others are a quorum at either height.
-func (r *Rule) isQuorumWith(h Height, others []types.PublicKey) bool {
+func (r *floorRule) isQuorumWith(h nextHeight, others []types.PublicKey) bool {
 	keys := append(slices.Clip(others), r.config.Self)
 	return h.Validators.IsQuorum(stakeOf(h.Validators, keys...)) || h.Next.IsQuorum(stakeOf(h.Next, keys...))
 }
 
 // unproven returns the validators that are no witnesses.
-func (r *Rule) unproven(h Height) []types.PublicKey {
+func (r *floorRule) unproven(h nextHeight) []types.PublicKey {
 	missing := r.missing(h)
 
 	return slices.DeleteFunc(r.others(h), func(key types.PublicKey) bool {
@@ -174,13 +174,13 @@ func (r *Rule) unproven(h Height) []types.PublicKey {
 	})
 }
 
-func (r *Rule) hasWaited(timeouts int, now time.Time) bool {
+func (r *floorRule) hasWaited(timeouts int, now time.Time) bool {
 	return !r.witnessedAt.IsZero() && now.Sub(r.witnessedAt) >= time.Duration(timeouts)*r.config.ProposeTimeout
 }
 
 // skipTimeouts returns the number of propose timeouts before the validator skips rounds. Meanwhile peers return its
 // lock, or decide.
-func (r *Rule) skipTimeouts(h Height) int {
+func (r *floorRule) skipTimeouts(h nextHeight) int {
 	if isQuorumWithout(h.Validators, r.config.Self) {
 		return stallTimeouts
 	}
@@ -189,7 +189,7 @@ func (r *Rule) skipTimeouts(h Height) int {
 }
 
 // isNewNetwork reports whether there is no block, and no validator had received any signed message when it reported.
-func (r *Rule) isNewNetwork(h Height) bool {
+func (r *floorRule) isNewNetwork(h nextHeight) bool {
 	untouched := consensus.RoundStatus{Height: 1, POLRound: types.NoRound}
 	hasStarted := func(key types.PublicKey) bool { return r.reports[key] != untouched }
 
@@ -197,7 +197,7 @@ func (r *Rule) isNewNetwork(h Height) bool {
 }
 
 // others returns the other validators of both heights, each once.
-func (r *Rule) others(h Height) (keys []types.PublicKey) {
+func (r *floorRule) others(h nextHeight) (keys []types.PublicKey) {
 	for _, v := range slices.Concat(h.Validators.List(), h.Next.List()) {
 		if v.Key != r.config.Self && !slices.Contains(keys, v.Key) {
 			keys = append(keys, v.Key)

@@ -37,7 +37,7 @@ var (
 	daveIsSilent = rounds{"bob": 0, "carol": 0}
 )
 
-func heightOf(t *testing.T, number uint64, now, next stakes) Height {
+func heightOf(t *testing.T, number uint64, now, next stakes) nextHeight {
 	t.Helper()
 	set := func(s stakes) *types.ValidatorSet {
 		set, err := testchain.Genesis(s).ValidatorSet()
@@ -47,13 +47,13 @@ func heightOf(t *testing.T, number uint64, now, next stakes) Height {
 		return set
 	}
 
-	return Height{Number: number, Validators: set(now), Next: set(next)}
+	return nextHeight{Number: number, Validators: set(now), Next: set(next)}
 }
 
 // newRule returns the rule of alice, whose peers have reported their rounds of a height.
-func newRule(height uint64, reports rounds, voting peers.Voting) *Rule {
+func newRule(height uint64, reports rounds, voting peers.Voting) *floorRule {
 	tracker := peers.NewTracker(clock.System{})
-	r := New(floorConfig{Self: parttest.Key("alice"), ProposeTimeout: proposeTimeout, Peers: tracker})
+	r := newFloorRule(floorConfig{Self: parttest.Key("alice"), ProposeTimeout: proposeTimeout, Peers: tracker})
 
 	for name, round := range reports {
 		tracker.Connect(parttest.Key(name))
@@ -173,7 +173,7 @@ func TestCheckWithoutBlocks(t *testing.T) {
 	for name, c := range map[string]struct {
 		reports    rounds
 		configured []types.PublicKey
-		change     func(*Rule)
+		change     func(*floorRule)
 		waited     time.Duration
 		want       result
 	}{
@@ -184,11 +184,11 @@ func TestCheckWithoutBlocks(t *testing.T) {
 		"a silent peer is no founder": {reports: daveIsSilent, configured: []types.PublicKey{erin}, waited: stall, want: waits},
 		"the founder has reported blocks": {
 			reports: daveIsSilent, waited: stall, want: waits,
-			change: func(r *Rule) { r.config.Peers.Report(dave, &peers.Status{Height: 1}) },
+			change: func(r *floorRule) { r.config.Peers.Report(dave, &peers.Status{Height: 1}) },
 		},
 		"the network has staking": {
 			reports: daveIsSilent, waited: stall, want: waits,
-			change: func(r *Rule) {
+			change: func(r *floorRule) {
 				r.config.Strict = true
 				r.ObserveSigned(parttest.Key("bob"), 1)
 				r.ObserveSigned(parttest.Key("carol"), 1)
@@ -264,7 +264,7 @@ func TestLowerFloor(t *testing.T) {
 		"at its last height":    {7, 9, 2},
 		"it never rises":        {7, 1, 1},
 	} {
-		if got := LowerFloor(signer.Floor{Height: 7, Round: c.round}, c.height); got != (signer.Floor{Height: 7, Round: c.want}) {
+		if got := lowerFloor(signer.Floor{Height: 7, Round: c.round}, c.height); got != (signer.Floor{Height: 7, Round: c.want}) {
 			t.Errorf("%s: got %+v", name, got)
 		}
 	}
@@ -282,7 +282,7 @@ func TestMayBeAhead(t *testing.T) {
 		"suspended and connected":    {peers.Peer{Reported: true, Connected: true, Voting: peers.VotingSuspended}, false},
 		"suspended and disconnected": {peers.Peer{Reported: true, Voting: peers.VotingSuspended}, true},
 	} {
-		if got := mayBeAhead(c.peer, Height{Number: 6}); got != c.want {
+		if got := mayBeAhead(c.peer, nextHeight{Number: 6}); got != c.want {
 			t.Errorf("%s: got %v", name, got)
 		}
 	}
