@@ -30,7 +30,7 @@ func (o *Objects) clusterErrors(e entry) (notices []string) {
 }
 
 func clusterOnlyErrors(n *v1alpha1.PosNetwork) (errs []string) {
-	for _, e := range speccheck.Check(&n.Spec).ClusterOnly {
+	for _, e := range speccheck.ForLaptop(&n.Spec).ClusterOnly {
 		errs = append(errs, e.Field+": "+speccheck.Describe(e))
 	}
 

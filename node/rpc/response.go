@@ -94,7 +94,7 @@ func toAPIError(err error) *message.Error {
 	case status != 0:
 		return message.Errorf(status, "%v", err)
 	case errors.As(err, new(*types.RecordError)):
-		return badRequest("%v", err).WithReason(cmp.Or(errdefs.ReasonOf(err), message.ReasonBadRequest))
+		return badRequest("%v", err).WithReason(cmp.Or(errdefs.RecordReason(err), message.ReasonBadRequest))
 	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
 		return message.Errorf(message.StatusServiceUnavailable, "The node is busy or shutting down: try again, or use another node")
 	}

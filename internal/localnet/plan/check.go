@@ -14,14 +14,14 @@ import (
 
 // CheckSpec returns the errors that keep a new network from running without a cluster. The spec matches its schema.
 func CheckSpec(source string, spec *v1alpha1.PosNetworkSpec) error {
-	errs := speccheck.Check(spec)
+	errs := speccheck.ForLaptop(spec)
 
 	return newError(source, append(errs.Rules, errs.Accounts...))
 }
 
 // CheckRules is like CheckSpec for a network that may exist. It leaves the accounts to the topology, which knows the genesis.
 func CheckRules(source string, spec *v1alpha1.PosNetworkSpec) error {
-	return newError(source, speccheck.Check(spec).Rules)
+	return newError(source, speccheck.ForLaptop(spec).Rules)
 }
 
 func newError(source string, errs field.ErrorList) error {

@@ -13,15 +13,15 @@ import (
 // This file decides which errors of a spec matter without a cluster. A stored network may have a manifest that only a
 // cluster rejects, so a laptop warns about these errors instead of rejecting them.
 
-// Errors are those for which a cluster rejects a spec that matches its schema.
-type Errors struct {
+// LaptopErrors are those for which a cluster rejects a spec that matches its schema.
+type LaptopErrors struct {
 	Rules       field.ErrorList // of builder rules that a node would have to compile
 	Accounts    field.ErrorList // they prevent a new genesis; that of protocol version 0 can have such accounts
 	ClusterOnly field.ErrorList // of fields without effect on a laptop, such as the size of a volume
 }
 
-// Check returns the errors of a spec with defaults.
-func Check(spec *v1alpha1.PosNetworkSpec) (errs Errors) {
+// ForLaptop returns the errors of a spec with defaults.
+func ForLaptop(spec *v1alpha1.PosNetworkSpec) (errs LaptopErrors) {
 	usedRules := map[string]bool{}
 	for _, v := range topology.Validators(spec) {
 		usedRules[v.RuleField] = true

@@ -13,8 +13,8 @@ import (
 // This file lists the fields of a network's spec that are part of its genesis, so that a running network cannot
 // change them. The CRD has rules for the same fields, and a test in config/crd compares the two.
 
-// Rules are what a genesis has taken from the immutable fields, apart from its accounts.
-type Rules struct {
+// chainRules are what a genesis has taken from the immutable fields, apart from its accounts.
+type chainRules struct {
 	genesis.Params
 
 	Version  uint32
@@ -28,27 +28,33 @@ type genesisField struct {
 	path   string
 	inSpec func(*spec) any
 	// changes describes how two chains differ in this field.
-	changes func(path string, old, now Rules) []string
+	changes func(path string, old, now chainRules) []string
 }
 
-var fields = []genesisField{
-	{"spec.protocolVersion", func(s *spec) any { return s.ProtocolVersion }, rule(func(r Rules) any { return r.Version })},
-	{"spec.ledger.openAccounts", func(s *spec) any { return s.Ledger.OpenAccounts }, rule(func(r Rules) any { return r.OpenAccounts })},
-	{"spec.ledger.snapshot", func(s *spec) any { return s.Ledger.Snapshot }, rule(func(r Rules) any { return r.Snapshot })},
-	{"spec.ledger.blockReward", func(s *spec) any { return s.Ledger.BlockReward }, rule(func(r Rules) any { return r.BlockReward })},
-	{"spec.ledger.maxDataBytes", func(s *spec) any { return s.Ledger.MaxDataBytes }, rule(func(r Rules) any { return r.MaxDataBytes })},
+var genesisFields = []genesisField{
+	{"spec.protocolVersion", func(s *spec) any { return s.ProtocolVersion }, rule(func(r chainRules) any { return r.Version })},
+	{"spec.ledger.openAccounts", func(s *spec) any { return s.Ledger.OpenAccounts }, rule(func(r chainRules) any { return r.OpenAccounts })},
+	{"spec.ledger.snapshot", func(s *spec) any { return s.Ledger.Snapshot }, rule(func(r chainRules) any { return r.Snapshot })},
+	{"spec.ledger.blockReward", func(s *spec) any { return s.Ledger.BlockReward }, rule(func(r chainRules) any { return r.BlockReward })},
+	{"spec.ledger.maxDataBytes", func(s *spec) any { return s.Ledger.MaxDataBytes }, rule(func(r chainRules) any { return r.MaxDataBytes })},
 	{"spec.staking", func(s *spec) any { return s.Staking }, stakingChanges},
 	{
 		"spec.ledger.maxUnsignedPerSecond", func(s *spec) any { return s.Ledger.MaxUnsignedPerSecond },
-		limit(hasUnsignedRecords, func(r Rules) any { return r.MaxUnsignedPerSecond }),
+		limit(hasUnsignedRecords, func(r chainRules) any { return r.MaxUnsignedPerSecond }),
 	},
-	{"spec.faucet.enabled", func(s *spec) any { return s.Faucet.Enabled }, rule(func(r Rules) any { return r.Faucet })},
-	{"spec.faucet.maxAmount", func(s *spec) any { return s.Faucet.MaxAmount }, limit(hasFaucet, func(r Rules) any { return r.FaucetMax })},
-	{"spec.console.guests", func(s *spec) any { return s.Console.Guests }, rule(func(r Rules) any { return r.Guests })},
-	{"spec.console.maxGuests", func(s *spec) any { return s.Console.MaxGuests }, limit(hasGuests, func(r Rules) any { return r.MaxGuests })},
+	{"spec.faucet.enabled", func(s *spec) any { return s.Faucet.Enabled }, rule(func(r chainRules) any { return r.Faucet })},
+	{
+		"spec.faucet.maxAmount", func(s *spec) any { return s.Faucet.MaxAmount },
+		limit(hasFaucet, func(r chainRules) any { return r.FaucetMax }),
+	},
+	{"spec.console.guests", func(s *spec) any { return s.Console.Guests }, rule(func(r chainRules) any { return r.Guests })},
+	{
+		"spec.console.maxGuests", func(s *spec) any { return s.Console.MaxGuests },
+		limit(hasGuests, func(r chainRules) any { return r.MaxGuests }),
+	},
 	{
 		"spec.console.maxBalance", func(s *spec) any { return s.Console.MaxBalance },
-		limit(hasGuests, func(r Rules) any { return r.MaxGuestBalance }),
+		limit(hasGuests, func(r chainRules) any { return r.MaxGuestBalance }),
 	},
 	{"spec.ledger.accounts", func(s *spec) any { return s.Ledger.Accounts }, noRule},
 	{"spec.ledger.devAccounts", func(s *spec) any { return s.Ledger.DevAccounts }, noRule},
@@ -56,7 +62,7 @@ var fields = []genesisField{
 
 // ChangedField returns the path of the first immutable field in which two specs differ.
 func ChangedField(before, after *v1alpha1.PosNetworkSpec) (path string, isChanged bool) {
-	for _, f := range fields {
+	for _, f := range genesisFields {
 		if !equality.Semantic.DeepEqual(f.inSpec(before), f.inSpec(after)) {
 			return f.path, true
 		}
@@ -65,17 +71,17 @@ func ChangedField(before, after *v1alpha1.PosNetworkSpec) (path string, isChange
 	return "", false
 }
 
-// ChangedRules describes each field in which the rules of two chains differ. The caller compares their accounts.
-func ChangedRules(old, now Rules) (changes []string) {
-	for _, f := range fields {
+// changedRules describes each field in which the rules of two chains differ. The caller compares their accounts.
+func changedRules(old, now chainRules) (changes []string) {
+	for _, f := range genesisFields {
 		changes = append(changes, f.changes(f.path, old, now)...)
 	}
 
 	return changes
 }
 
-// Compare describes the change of one value. It returns nothing if there is none.
-func Compare(path string, old, now any) []string {
+// describeChange describes the change of one value. It returns nothing if there is none.
+func describeChange(path string, old, now any) []string {
 	if old == now {
 		return nil
 	}
@@ -84,42 +90,42 @@ func Compare(path string, old, now any) []string {
 }
 
 // rule is for a field that becomes one value of the genesis.
-func rule(value func(Rules) any) func(string, Rules, Rules) []string {
-	return func(path string, old, now Rules) []string { return Compare(path, value(old), value(now)) }
+func rule(value func(chainRules) any) func(string, chainRules, chainRules) []string {
+	return func(path string, old, now chainRules) []string { return describeChange(path, value(old), value(now)) }
 }
 
 // limit is like rule, for a value that a genesis has only while a feature is enabled.
-func limit(isEnabled func(Rules) bool, value func(Rules) any) func(string, Rules, Rules) []string {
-	return func(path string, old, now Rules) []string {
+func limit(isEnabled func(chainRules) bool, value func(chainRules) any) func(string, chainRules, chainRules) []string {
+	return func(path string, old, now chainRules) []string {
 		if !isEnabled(old) || !isEnabled(now) {
 			return nil
 		}
-		return Compare(path, value(old), value(now))
+		return describeChange(path, value(old), value(now))
 	}
 }
 
 // noRule is for a field that only sets balances.
-func noRule(string, Rules, Rules) []string { return nil }
+func noRule(string, chainRules, chainRules) []string { return nil }
 
-func hasUnsignedRecords(r Rules) bool { return r.MaxUnsignedPerSecond > 0 }
-func hasFaucet(r Rules) bool          { return r.Faucet }
-func hasGuests(r Rules) bool          { return r.Guests }
+func hasUnsignedRecords(r chainRules) bool { return r.MaxUnsignedPerSecond > 0 }
+func hasFaucet(r chainRules) bool          { return r.Faucet }
+func hasGuests(r chainRules) bool          { return r.Guests }
 
-func stakingChanges(path string, oldRules, newRules Rules) []string {
+func stakingChanges(path string, oldRules, newRules chainRules) []string {
 	old, now := oldRules.Staking, newRules.Staking
 	if old.Enabled() != now.Enabled() {
 		presence := map[bool]string{true: "set", false: "absent"}
-		return Compare(path, presence[old.Enabled()], presence[now.Enabled()])
+		return describeChange(path, presence[old.Enabled()], presence[now.Enabled()])
 	}
 
 	return slices.Concat(
-		Compare(path+".epochBlocks", old.EpochBlocks, now.EpochBlocks),
-		Compare(path+".unbondingBlocks", old.UnbondingBlocks, now.UnbondingBlocks),
-		Compare(path+".maxDelegationPercent", old.MaxDelegationPercent, now.MaxDelegationPercent),
-		Compare(path+".doubleSign.slashPercent", old.DoubleSign.SlashPercent, now.DoubleSign.SlashPercent),
-		Compare(path+".downtime.windowBlocks", old.Downtime.WindowBlocks, now.Downtime.WindowBlocks),
-		Compare(path+".downtime.minSignedPercent", old.Downtime.MinSignedPercent, now.Downtime.MinSignedPercent),
-		Compare(path+".downtime.slashPercent", old.Downtime.SlashPercent, now.Downtime.SlashPercent),
-		Compare(path+".downtime.jailBlocks", old.Downtime.JailBlocks, now.Downtime.JailBlocks),
+		describeChange(path+".epochBlocks", old.EpochBlocks, now.EpochBlocks),
+		describeChange(path+".unbondingBlocks", old.UnbondingBlocks, now.UnbondingBlocks),
+		describeChange(path+".maxDelegationPercent", old.MaxDelegationPercent, now.MaxDelegationPercent),
+		describeChange(path+".doubleSign.slashPercent", old.DoubleSign.SlashPercent, now.DoubleSign.SlashPercent),
+		describeChange(path+".downtime.windowBlocks", old.Downtime.WindowBlocks, now.Downtime.WindowBlocks),
+		describeChange(path+".downtime.minSignedPercent", old.Downtime.MinSignedPercent, now.Downtime.MinSignedPercent),
+		describeChange(path+".downtime.slashPercent", old.Downtime.SlashPercent, now.Downtime.SlashPercent),
+		describeChange(path+".downtime.jailBlocks", old.Downtime.JailBlocks, now.Downtime.JailBlocks),
 	)
 }

@@ -22,17 +22,17 @@ func ImmutableChanges(g *genesis.Genesis, name string, spec *v1alpha1.PosNetwork
 		return "", err
 	}
 
-	old := Rules{Params: g.Params, Version: g.Version()}
-	now := Rules{Params: params(spec), Version: cmp.Or(uint32(spec.ProtocolVersion), g.Version()), Snapshot: spec.Ledger.Snapshot}
+	old := chainRules{Params: g.Params, Version: g.Version()}
+	now := chainRules{Params: params(spec), Version: cmp.Or(uint32(spec.ProtocolVersion), g.Version()), Snapshot: spec.Ledger.Snapshot}
 	before := g.Accounts
 	if g.Origin != nil {
 		old.Snapshot = strings.TrimPrefix(g.Origin.Snapshot, replacedSnapshot)
 		before, accounts = addedAccounts(g, accounts)
 	}
 
-	changes := slices.Concat(Compare("metadata.name", g.Name, name), ChangedRules(old, now))
+	changes := slices.Concat(describeChange("metadata.name", g.Name, name), changedRules(old, now))
 	if a := changedAccount(before, accounts); a != nil { // there may be hundreds
-		changes = append(changes, Compare(balanceField(*a), balances(before)[*a], balances(accounts)[*a])...)
+		changes = append(changes, describeChange(balanceField(*a), balances(before)[*a], balances(accounts)[*a])...)
 	}
 	return strings.Join(changes, "; "), nil
 }

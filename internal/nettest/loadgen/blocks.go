@@ -22,8 +22,8 @@ const (
 	newNodeInterval = 250 * time.Millisecond
 )
 
-// Spread returns the first nodes of streams, at most one for each node.
-func Spread(streams, nodes int) []int {
+// spreadStreams returns the first nodes of streams, at most one for each node.
+func spreadStreams(streams, nodes int) []int {
 	first := make([]int, min(streams, nodes))
 	for i := range first {
 		first[i] = i * nodes / len(first)
@@ -33,7 +33,7 @@ func Spread(streams, nodes int) []int {
 }
 
 // streamBlocks receives blocks from one node after the other, until ctx ends.
-func (d *Driver) streamBlocks(ctx context.Context, first int) {
+func (d *driver) streamBlocks(ctx context.Context, first int) {
 	for last := ""; ctx.Err() == nil; {
 		nodes := d.nodes()
 		if first >= len(nodes) {
@@ -57,7 +57,7 @@ func (d *Driver) streamBlocks(ctx context.Context, first int) {
 
 // follow delivers the blocks of a node until ctx ends, the connection ends, or the height stalls. It returns
 // an error if it could not catch up.
-func (d *Driver) follow(ctx context.Context, c *client.Client) error {
+func (d *driver) follow(ctx context.Context, c *client.Client) error {
 	blocks, err := c.Subscribe(ctx, message.TopicBlocks)
 	if err != nil {
 		return err
@@ -101,7 +101,7 @@ func (d *Driver) follow(ctx context.Context, c *client.Client) error {
 	}
 }
 
-func (d *Driver) height() uint64 {
+func (d *driver) height() uint64 {
 	d.Lock.Lock()
 	defer d.Lock.Unlock()
 
@@ -109,7 +109,7 @@ func (d *Driver) height() uint64 {
 }
 
 // onBlock passes the next block to the schedule. Each stream delivers it.
-func (d *Driver) onBlock(b *message.Block) {
+func (d *driver) onBlock(b *message.Block) {
 	records := make([]*types.Record, len(b.Items))
 	for i, item := range b.Items {
 		records[i] = item.Record

@@ -17,11 +17,11 @@ import (
 
 // This file connects a schedule of package transfers to the clock and to nodes.
 
-// Dialer opens the connections of a load.
-type Dialer = failover.Dialer[*client.Client, client.Options]
+// nodeDialer opens the connections of a load.
+type nodeDialer = failover.Dialer[*client.Client, client.Options]
 
-// Schedule is the state of a load. The driver holds the lock during each call.
-type Schedule interface {
+// requestSource is the schedule of a load, with its state. The driver holds the lock during each call.
+type requestSource interface {
 	// Next returns a request to send now, or else when to call again. sender is 0 without Pipelines.
 	Next(sender int, now time.Time) (*transfers.Request, time.Time)
 	Finish(r *transfers.Request, result transfers.Result, err error, now time.Time)
@@ -30,13 +30,13 @@ type Schedule interface {
 	OnBlock(height uint64, records []*types.Record, now time.Time)
 }
 
-// Driver sends the requests of a schedule, and reports responses and blocks. Set its fields before Start.
-type Driver struct {
-	Schedule Schedule
+// driver sends the requests of a schedule, and reports responses and blocks. Set its fields before Start.
+type driver struct {
+	Schedule requestSource
 	Lock     sync.Locker
-	Dialer   *Dialer  // its timeout also limits requests
-	Nodes    []string // addresses of client APIs; Lock guards them, and more can be appended
-	Height   uint64   // of the newest block that the schedule knows; Lock guards it
+	Dialer   *nodeDialer // its timeout also limits requests
+	Nodes    []string    // addresses of client APIs; Lock guards them, and more can be appended
+	Height   uint64      // of the newest block that the schedule knows; Lock guards it
 
 	Streams      []int         // for each stream of blocks, the index of its first node, for which it waits
 	StallTimeout time.Duration // without a block, after which a stream changes its node
@@ -61,7 +61,7 @@ type connection struct {
 }
 
 // Start starts the goroutines. They run until Close.
-func (d *Driver) Start() {
+func (d *driver) Start() {
 	ctx, cancel := context.WithCancel(context.Background())
 	d.cancel = cancel
 	d.connections = make([]connection, len(d.Nodes))
@@ -78,13 +78,13 @@ func (d *Driver) Start() {
 }
 
 // Close ends all connections. The caller must not hold the lock.
-func (d *Driver) Close() {
+func (d *driver) Close() {
 	d.cancel()
 	d.wg.Wait()
 }
 
 // update changes the schedule, which can make requests possible.
-func (d *Driver) update(change func(now time.Time)) {
+func (d *driver) update(change func(now time.Time)) {
 	d.Lock.Lock()
 	change(time.Now())
 	d.Lock.Unlock()
@@ -97,20 +97,20 @@ func (d *Driver) update(change func(now time.Time)) {
 	}
 }
 
-func (d *Driver) nodes() []string {
+func (d *driver) nodes() []string {
 	d.Lock.Lock()
 	defer d.Lock.Unlock()
 
 	return d.Nodes
 }
 
-func (d *Driver) reportViolation(err error) {
+func (d *driver) reportViolation(err error) {
 	if d.OnViolation != nil {
 		d.OnViolation(err)
 	}
 }
 
-func (d *Driver) sendRequests(ctx context.Context, sender int) {
+func (d *driver) sendRequests(ctx context.Context, sender int) {
 	for ctx.Err() == nil {
 		d.Lock.Lock()
 		r, next := d.Schedule.Next(sender, time.Now())
@@ -133,7 +133,7 @@ func (d *Driver) sendRequests(ctx context.Context, sender int) {
 }
 
 // send starts a request. It closes the connection if the response takes too long.
-func (d *Driver) send(ctx context.Context, r *transfers.Request) {
+func (d *driver) send(ctx context.Context, r *transfers.Request) {
 	c, err := d.connect(ctx, r)
 	if err != nil {
 		d.update(func(now time.Time) {
@@ -185,7 +185,7 @@ func lookUp(ctx context.Context, c *client.Client, r *transfers.Request) error {
 	return err
 }
 
-func (d *Driver) finish(r *transfers.Request, err error) {
+func (d *driver) finish(r *transfers.Request, err error) {
 	if err == nil { // frequent, and no reason to wake a sender before its time
 		d.Lock.Lock()
 		defer d.Lock.Unlock()
@@ -217,7 +217,7 @@ func encode(r *transfers.Request) ([]json.RawMessage, error) {
 }
 
 // connect returns the connection for the session of a request. The calls for one sender never overlap.
-func (d *Driver) connect(ctx context.Context, r *transfers.Request) (*client.Client, error) {
+func (d *driver) connect(ctx context.Context, r *transfers.Request) (*client.Client, error) {
 	current := &d.connections[r.Sender]
 	if current.client != nil {
 		if current.session == r.Session {

@@ -83,7 +83,7 @@ func (o Options) allNodes() []string {
 
 // Generator is a load that is running.
 type Generator struct {
-	driver *Driver
+	driver *driver
 	done   chan struct{} // closed when the generator is stopping and nothing is in flight, or after an error
 
 	mu       sync.Mutex
@@ -119,9 +119,9 @@ func Start(ctx context.Context, o Options) (*Generator, error) {
 	g.schedule = schedule{Pipeline: pipeline, stats: newStats(time.Now()), done: sync.OnceFunc(func() { close(g.done) })}
 	pipeline.Start(g.schedule.stats.begin)
 
-	g.driver = &Driver{
+	g.driver = &driver{
 		Schedule: &g.schedule, Lock: &g.mu, Dialer: dialer, Nodes: nodes, Height: first.Status.Height,
-		Streams: Spread(o.Streams, len(o.Nodes)), StallTimeout: o.CommitTimeout,
+		Streams: spreadStreams(o.Streams, len(o.Nodes)), StallTimeout: o.CommitTimeout,
 		Pipelines: len(o.Nodes), MaxRequests: len(o.Keys) / len(o.Nodes), AfterSend: pipeline.SignAhead,
 		OnViolation: g.schedule.fail,
 	}

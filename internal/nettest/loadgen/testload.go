@@ -41,7 +41,7 @@ type Load struct {
 
 	mu        sync.Mutex
 	nodes     []string
-	driver    *Driver              // nil without a generator
+	driver    *driver              // nil without a generator
 	generator *transfers.Generator // nil: the load has not started
 	err       error                // why
 }
@@ -92,9 +92,9 @@ func (l *Load) run(ctx context.Context, rate int) {
 	o := transfers.Options{Rate: rate, Nodes: len(l.nodes), Network: status.NetworkID, FaucetMax: status.Params.FaucetMax}
 	rand.Read(o.Seed[:]) // never returns an error
 	l.generator = transfers.New(o)
-	l.driver = &Driver{
+	l.driver = &driver{
 		Schedule: testSchedule{l.generator}, Lock: &l.mu, Dialer: dialer, Nodes: l.nodes, Height: status.Height,
-		Streams: Spread(streams, max(streams, len(l.nodes))), StallTimeout: transfers.CommitTimeout,
+		Streams: spreadStreams(streams, max(streams, len(l.nodes))), StallTimeout: transfers.CommitTimeout,
 	}
 	l.driver.Start()
 	l.mu.Unlock()
@@ -104,7 +104,7 @@ func (l *Load) run(ctx context.Context, rate int) {
 }
 
 // awaitNetwork returns the status of a network that can have a load, or false when ctx ends.
-func (l *Load) awaitNetwork(ctx context.Context, dialer *Dialer) (message.Status, bool) {
+func (l *Load) awaitNetwork(ctx context.Context, dialer *nodeDialer) (message.Status, bool) {
 	for {
 		l.mu.Lock()
 		nodes := l.nodes

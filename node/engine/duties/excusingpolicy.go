@@ -15,7 +15,7 @@ const maxWaitPeriod = 128
 // their way, and those in a grace period. It waits only for precommits without which new weights have no quorum.
 type excusingPolicy struct {
 	*Config
-	attendance *Tracker
+	attendance *attendanceTracker
 
 	// unconfirmed is the number of newest blocks that have made a change wait. Nodes that have committed each of
 	// them count alike, so the waits do not grow with the number of proposers.

@@ -14,7 +14,7 @@ import (
 // signers collects the precommits for the head, including late ones, for the first record of the next block.
 type signers struct {
 	*Config
-	attendance *Tracker
+	attendance *attendanceTracker
 	policy     signersPolicy
 	validators *types.ValidatorSet // of the height that consensus has started last
 	startedAt  time.Time           // of this process
@@ -39,10 +39,10 @@ type signersPolicy interface {
 func newSigners(c *Config) *signers {
 	s := &signers{Config: c, startedAt: c.Clock.Now()}
 	if c.Chain.State().Staking().Confirms() {
-		s.attendance = newTracker(c.Network, max(MaxWait, c.ProposeTimeout))
+		s.attendance = newAttendanceTracker(c.Network, max(MaxWait, c.ProposeTimeout))
 		s.policy = &excusingPolicy{Config: c, attendance: s.attendance}
 	} else {
-		s.attendance = newTracker(c.Network, MaxWait)
+		s.attendance = newAttendanceTracker(c.Network, MaxWait)
 		s.policy = &waitingPolicy{Config: c, attendance: s.attendance}
 	}
 

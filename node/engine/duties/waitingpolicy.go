@@ -15,7 +15,7 @@ const MaxWait = time.Second
 // The proposer waits for late precommits. During a grace period it lists none, so that its block counts for no one.
 type waitingPolicy struct {
 	*Config
-	attendance *Tracker
+	attendance *attendanceTracker
 }
 
 func (p *waitingPolicy) complete(r *types.Record) {

@@ -123,7 +123,7 @@ func (q *Quota) Largest() (origin netip.Prefix, held, total int64) {
 }
 
 func newShare(q *Quota, address string, size int64, revoke func()) *Share {
-	return &Share{quota: q, size: size, origin: Origin(address), revoke: revoke}
+	return &Share{quota: q, size: size, origin: originOf(address), revoke: revoke}
 }
 
 // take enters s if there is room, or if revoking others makes room. mayRevokeInUse allows

@@ -40,7 +40,7 @@ func (s *Semaphore) Acquire(ctx context.Context, address string, cost int) error
 		return nil
 	}
 
-	origin := Origin(address)
+	origin := originOf(address)
 	w := &waiter{cost: cost, granted: make(chan struct{})}
 	if len(s.waiting[origin]) == 0 {
 		s.turns = append(s.turns, origin)

@@ -118,7 +118,7 @@ func dropReasonCode(err error) message.ErrorReason {
 		return message.ReasonNonceGap
 	}
 
-	return cmp.Or(errdefs.ReasonOf(err), message.ReasonRejected)
+	return cmp.Or(errdefs.RecordReason(err), message.ReasonRejected)
 }
 
 // waitReason returns why the next block may not include a record of the pool, or "".

@@ -36,9 +36,9 @@ func (r *Reader) Delegations(_ context.Context, account types.Account) (message.
 		Account:     account,
 		Delegations: []message.Delegation{},
 		Head:        head.Height,
-		Awaited:     AwaitedNames(head.Staking),
+		Awaited:     awaitedNames(head.Staking),
 	}
-	out.EpochEnd, out.EpochDelay = EpochEnd(head.Staking, head.Height)
+	out.EpochEnd, out.EpochDelay = epochEnd(head.Staking, head.Height)
 
 	key, isKeyed := account.Key()
 	if !isKeyed {

@@ -15,10 +15,10 @@ import (
 func Pools(state *staking.State, effective *types.ValidatorSet) message.Staking {
 	out := message.Staking{
 		Head:    state.Height(),
-		Awaited: AwaitedNames(state),
+		Awaited: awaitedNames(state),
 		Totals:  message.StakingTotals(state.Totals()),
 	}
-	out.EpochEnd, out.EpochDelay = EpochEnd(state, state.Height())
+	out.EpochEnd, out.EpochDelay = epochEnd(state, state.Height())
 
 	for _, v := range state.Validators() {
 		row := stakingValidator(v)
@@ -34,9 +34,9 @@ func Pools(state *staking.State, effective *types.ValidatorSet) message.Staking 
 	return out
 }
 
-// EpochEnd returns the first height after head that can end the open epoch, and the number of blocks that could
+// epochEnd returns the first height after head that can end the open epoch, and the number of blocks that could
 // have. In protocol version 3, the signers record of the next block ends an epoch.
-func EpochEnd(state *staking.State, head uint64) (end, delay uint64) {
+func epochEnd(state *staking.State, head uint64) (end, delay uint64) {
 	last := state.EpochEnd()
 	if !state.Confirms() {
 		return last, 0
@@ -45,8 +45,8 @@ func EpochEnd(state *staking.State, head uint64) (end, delay uint64) {
 	return max(last, head) + 1, head - min(last, head)
 }
 
-// AwaitedNames returns the sorted names of the validators for whose signatures changes wait.
-func AwaitedNames(state *staking.State) (names []string) {
+// awaitedNames returns the sorted names of the validators for whose signatures changes wait.
+func awaitedNames(state *staking.State) (names []string) {
 	for _, key := range state.Awaited() {
 		if v, ok := state.Validator(key); ok {
 			names = append(names, v.Name)

@@ -12,7 +12,7 @@ import (
 // A proposer puts the precommits of the previous height into the signers record of its block.
 //
 // Consensus decides with the first quorum, so its certificate lacks the slowest validators. The ledger would
-// jail them. A Tracker adds their late precommits, and knows which precommits can still arrive on time and which
+// jail them. An attendanceTracker adds their late precommits, and knows which precommits can still arrive on time and which
 // validators have not returned yet from a start or a halt of the network.
 
 // GracePeriod is how long validators have to return after a start or a halt. Pods of one network
@@ -23,8 +23,8 @@ const GracePeriod = time.Minute
 // a faulty proposer delays its block.
 const maxNilHeights = 10
 
-// Tracker follows the precommits of all validators. It is not safe for concurrent use.
-type Tracker struct {
+// attendanceTracker follows the precommits of all validators. It is not safe for concurrent use.
+type attendanceTracker struct {
 	network   types.Hash
 	tolerance time.Duration // how long after a commit a precommit is on time
 	voters    map[types.PublicKey]voter
@@ -71,13 +71,14 @@ func (v *voter) settle(at position) {
 	}
 }
 
-// newTracker returns the tracker of a node that has just started. tolerance is how long after a commit a precommit is on time.
-func newTracker(network types.Hash, tolerance time.Duration) *Tracker {
-	return &Tracker{network: network, tolerance: tolerance, voters: map[types.PublicKey]voter{}}
+// newAttendanceTracker returns the tracker of a node that has just started. tolerance is how long
+// after a commit a precommit is on time.
+func newAttendanceTracker(network types.Hash, tolerance time.Duration) *attendanceTracker {
+	return &attendanceTracker{network: network, tolerance: tolerance, voters: map[types.PublicKey]voter{}}
 }
 
 // Observe records an unverified precommit. It must come from its own validator, which can then harm only itself.
-func (t *Tracker) Observe(precommit *types.Vote) {
+func (t *attendanceTracker) Observe(precommit *types.Vote) {
 	v := t.voters[precommit.Validator]
 	at := position{precommit.Height, precommit.Round}
 	v.settle(at)
@@ -99,24 +100,24 @@ func (t *Tracker) Observe(precommit *types.Vote) {
 }
 
 // Halt records that the chain has no quorum. The next commit starts a grace period.
-func (t *Tracker) Halt() { t.halted = true }
+func (t *attendanceTracker) Halt() { t.halted = true }
 
 // Restore takes a head from before the start of this process, so that the next block can list its signers. They may be
 // offline by now, so none of them has returned, and the grace period still begins with the first commit. Restore must not
 // follow Commit.
-func (t *Tracker) Restore(c *types.Certificate, validators *types.ValidatorSet) {
+func (t *attendanceTracker) Restore(c *types.Certificate, validators *types.ValidatorSet) {
 	t.certificate = c
 	t.validators = validators
 }
 
 // HasCommit reports whether Commit was called.
-func (t *Tracker) HasCommit() bool { return t.hasCommit }
+func (t *attendanceTracker) HasCommit() bool { return t.hasCommit }
 
 // IsRestored reports whether the newest block is one from Restore.
-func (t *Tracker) IsRestored() bool { return t.certificate != nil && !t.hasCommit }
+func (t *attendanceTracker) IsRestored() bool { return t.certificate != nil && !t.hasCommit }
 
 // Commit records the newest block, given its verified certificate and its validators.
-func (t *Tracker) Commit(c *types.Certificate, validators *types.ValidatorSet, now time.Time) {
+func (t *attendanceTracker) Commit(c *types.Certificate, validators *types.ValidatorSet, now time.Time) {
 	switch {
 	case !t.hasCommit:
 		t.hasCommit = true
@@ -142,7 +143,7 @@ func (t *Tracker) Commit(c *types.Certificate, validators *types.ValidatorSet, n
 	}
 }
 
-func (t *Tracker) startGrace(from uint64, now time.Time) {
+func (t *attendanceTracker) startGrace(from uint64, now time.Time) {
 	t.graceFrom = from
 	t.graceStart = now
 	t.graceEnd = now.Add(GracePeriod)
@@ -150,14 +151,14 @@ func (t *Tracker) startGrace(from uint64, now time.Time) {
 
 // EndGrace ends the grace period, unless it began after a time. The first commit never ends it, even if the clock of its
 // proposer is ahead: that block can list the signers from before the start.
-func (t *Tracker) EndGrace(at time.Time) {
+func (t *attendanceTracker) EndGrace(at time.Time) {
 	if at.After(t.graceStart) && t.certificate.Height > t.firstCommit {
 		t.graceEnd = time.Time{}
 	}
 }
 
 // setValidators forgets former validators. New ones owe no precommit below their first height.
-func (t *Tracker) setValidators(validators *types.ValidatorSet, height uint64) {
+func (t *attendanceTracker) setValidators(validators *types.ValidatorSet, height uint64) {
 	if t.validators != nil && t.validators.Hash() == validators.Hash() {
 		return
 	}
@@ -180,7 +181,7 @@ func contains(validators *types.ValidatorSet, key types.PublicKey) bool {
 	return ok
 }
 
-func (t *Tracker) expire(now time.Time) {
+func (t *attendanceTracker) expire(now time.Time) {
 	for len(t.commits) > 0 && t.timeLeft(t.commits[0], now) == 0 {
 		t.overdue = t.commits[0].height
 		t.commits = t.commits[1:]
@@ -188,7 +189,7 @@ func (t *Tracker) expire(now time.Time) {
 }
 
 // timeLeft returns how long precommits are still on time. A clock that was set back does not prolong that.
-func (t *Tracker) timeLeft(c commit, now time.Time) time.Duration {
+func (t *attendanceTracker) timeLeft(c commit, now time.Time) time.Duration {
 	if now.Before(c.at) {
 		return 0
 	}
@@ -197,7 +198,7 @@ func (t *Tracker) timeLeft(c commit, now time.Time) time.Duration {
 }
 
 // TimeLeft returns how much longer precommits for the newest block are on time.
-func (t *Tracker) TimeLeft(now time.Time) time.Duration {
+func (t *attendanceTracker) TimeLeft(now time.Time) time.Duration {
 	if len(t.commits) == 0 {
 		return 0
 	}
@@ -206,7 +207,7 @@ func (t *Tracker) TimeLeft(now time.Time) time.Duration {
 }
 
 // Validators returns the validators of the newest block, or nil if the tracker has none.
-func (t *Tracker) Validators() []types.Validator {
+func (t *attendanceTracker) Validators() []types.Validator {
 	if t.certificate == nil {
 		return nil
 	}
@@ -215,7 +216,7 @@ func (t *Tracker) Validators() []types.Validator {
 }
 
 // IsOnTime reports whether a validator has no overdue precommit, and does not precommit only nil.
-func (t *Tracker) IsOnTime(key types.PublicKey, now time.Time) bool {
+func (t *attendanceTracker) IsOnTime(key types.PublicKey, now time.Time) bool {
 	t.expire(now)
 
 	v := t.voters[key]
@@ -225,13 +226,13 @@ func (t *Tracker) IsOnTime(key types.PublicKey, now time.Time) bool {
 // IsExpected reports whether the precommit of a validator for the newest block is missing, and the validator is on
 // time. So one that stops voting is expected for a single block, and one that has almost caught up gets the time for
 // the rest.
-func (t *Tracker) IsExpected(key types.PublicKey) bool {
+func (t *attendanceTracker) IsExpected(key types.PublicKey) bool {
 	settled := t.voters[key].settled
 	return settled.before(position{t.certificate.Height, t.certificate.Round}) && settled.height >= t.overdue
 }
 
 // IsInGrace reports whether a validator has not returned yet, and still has time for that. Before the first commit, all have.
-func (t *Tracker) IsInGrace(key types.PublicKey, now time.Time) bool {
+func (t *attendanceTracker) IsInGrace(key types.PublicKey, now time.Time) bool {
 	if !t.hasCommit {
 		return true
 	}
@@ -240,7 +241,7 @@ func (t *Tracker) IsInGrace(key types.PublicKey, now time.Time) bool {
 }
 
 // HasSigned reports whether there is a precommit of a validator for the newest block. A late one is not verified.
-func (t *Tracker) HasSigned(key types.PublicKey) bool {
+func (t *attendanceTracker) HasSigned(key types.PublicKey) bool {
 	_, isLate := t.latePrecommit(key)
 	return isLate || Lists(t.certificate, key)
 }
@@ -255,7 +256,7 @@ func Lists(c *types.Certificate, key types.PublicKey) bool {
 }
 
 // Certificate returns all valid precommits for the block of a height, or nil if it is not the tracker's newest.
-func (t *Tracker) Certificate(height uint64) *types.Certificate {
+func (t *attendanceTracker) Certificate(height uint64) *types.Certificate {
 	if t.certificate == nil || t.certificate.Height != height {
 		return nil
 	}
@@ -270,7 +271,7 @@ func (t *Tracker) Certificate(height uint64) *types.Certificate {
 }
 
 // latePrecommit returns the unverified precommit of a validator for the newest block, if the certificate lacks it.
-func (t *Tracker) latePrecommit(key types.PublicKey) (v types.Vote, ok bool) {
+func (t *attendanceTracker) latePrecommit(key types.PublicKey) (v types.Vote, ok bool) {
 	c := t.certificate
 	v = t.voters[key].precommits[c.Height%2]
 
@@ -278,7 +279,7 @@ func (t *Tracker) latePrecommit(key types.PublicKey) (v types.Vote, ok bool) {
 }
 
 // lateSignatures verifies the precommits that the certificate lacks. Only a proposer spends time on that.
-func (t *Tracker) lateSignatures() (valid []types.CertificateSignature) {
+func (t *attendanceTracker) lateSignatures() (valid []types.CertificateSignature) {
 	var late []types.CertificateSignature
 	var batch types.SignatureBatch
 	for _, validator := range t.validators.List() {
