@@ -18,7 +18,7 @@ func (c *Chain) Advance(b DecidedBlock) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	h := &b.Block.Header
-	records := types.VisibleRecords(b.Block)
+	records := b.Block.VisibleRecords()
 	meta := blockmeta.BlockMeta{
 		Seed: c.next.Seed, Participants: blockmeta.ParticipantsHash(c.next.Draw.Participants()), Round: h.Round,
 		Winner: h.Winner, Proposer: h.Proposer, Hash: h.Hash(), Time: h.Time, Records: records,

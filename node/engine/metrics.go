@@ -78,7 +78,7 @@ func newMetrics(r prometheus.Registerer, e *Engine) *metrics {
 // observeBlock counts a block and the time it took to write.
 func (m *metrics) observeBlock(b *types.Block, cert *types.Certificate, now time.Time, took time.Duration) {
 	m.blocks.Inc()
-	m.records.Add(float64(types.VisibleRecords(b)))
+	m.records.Add(float64(b.VisibleRecords()))
 	m.failedRounds.Add(float64(cert.Round))
 	m.commitDuration.Observe(took.Seconds())
 	if !m.lastCommit.IsZero() {

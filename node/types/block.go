@@ -113,6 +113,16 @@ func (b *Block) CheckBody() error {
 	return nil
 }
 
+// VisibleRecords returns the number of records that people see in a block. It leaves out the signers record, with
+// which every block of a network with staking begins.
+func (b *Block) VisibleRecords() uint32 {
+	if len(b.Records) > 0 && b.Records[0].Type == Signers {
+		return b.Header.Records - 1
+	}
+
+	return b.Header.Records
+}
+
 // BPM returns the winner's reading in the block, or 0 if there is none.
 func (b *Block) BPM() uint64 {
 	for _, r := range b.Records {

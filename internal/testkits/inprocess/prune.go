@@ -3,7 +3,9 @@ package inprocess
 import (
 	"errors"
 	"log/slog"
+	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/topologytest"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/chain/blockmeta"
 	"github.com/posnet/posnet/node/store"
@@ -33,4 +35,25 @@ func (v *Node) PruneFirstBlock() (err error) {
 	block.Header.Validators[0] ^= 1
 	change := blockmeta.EncodeCertifiedHeader(&block.Header, certificate.Encode())
 	return data.Store.PutMeta(store.Change{Key: blockmeta.ValidatorSetChangeKey(1), Value: change})
+}
+
+// StartPruned starts a network whose nodes have all pruned block 1. Its design must suit MintUntil.
+func StartPruned(t testing.TB, d *topologytest.Design) *Network {
+	t.Helper()
+
+	n := Start(t, d, 0)
+	n.MintUntil(3)
+	for _, v := range n.Nodes {
+		v.Stop()
+	}
+
+	for _, v := range n.Nodes {
+		if err := v.PruneFirstBlock(); err != nil {
+			t.Fatalf("node %s: %v", v.Name, err)
+		}
+		v.Start()
+	}
+	n.AwaitConnected()
+
+	return n
 }

@@ -139,7 +139,7 @@ func (f *seedFetcher) summarize(blocks []decodedBlock) ([]store.Change, error) {
 	for i, b := range blocks {
 		h := &b.block.Header
 		summary := blockmeta.BlockMeta{
-			Round: h.Round, Winner: h.Winner, Proposer: h.Proposer, Hash: b.hash, Time: h.Time, Records: types.VisibleRecords(b.block),
+			Round: h.Round, Winner: h.Winner, Proposer: h.Proposer, Hash: b.hash, Time: h.Time, Records: b.block.VisibleRecords(),
 		}
 		if i < len(seeds) {
 			summary.Seed = seeds[i]

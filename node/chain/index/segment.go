@@ -91,7 +91,7 @@ func (s *segment) add(b *types.Block) {
 	s.last = max(s.last, height)
 
 	s.post(hashTerm(b.Header.Hash()), positionOf(height, 0))
-	if types.VisibleRecords(b) > 0 {
+	if b.VisibleRecords() > 0 {
 		s.post(nonEmptyTerm, positionOf(height, 0))
 	}
 

@@ -9,7 +9,7 @@ import "github.com/posnet/posnet/node/types"
 // time that it takes to execute the records.
 func (b *Builder) DropUnpayable(newest *types.Block) {
 	limits := b.blockLimits()
-	if int(types.VisibleRecords(newest)) >= limits.Records {
+	if int(newest.VisibleRecords()) >= limits.Records {
 		return
 	}
 	seen := 0

@@ -64,7 +64,7 @@ func NewBlock(b *types.Block, certificate *types.Certificate, name string, o Blo
 		Name: name, Guest: b.Header.Winner != b.Header.Proposer, Proposer: b.Header.Proposer,
 	}
 	if o.NoItems {
-		out.Records = new(types.VisibleRecords(b))
+		out.Records = new(b.VisibleRecords())
 	} else {
 		out.Items = newItems(b.Records, o)
 	}
