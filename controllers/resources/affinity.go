@@ -45,7 +45,7 @@ func affinityTerm(network string, term spreadTerm) corev1.PodAffinityTerm {
 	return corev1.PodAffinityTerm{TopologyKey: corev1.LabelHostname, LabelSelector: selector}
 }
 
-// keepPlacement leaves out the terms of placement.ByCount if the live pod has none, like those of releases up to 0.3.0.
+// keepPlacement leaves out the terms of spreadByCount if the live pod has none, like those of releases up to 0.3.0.
 func keepPlacement(desired, live *corev1.PodSpec) {
 	selectsRole := func(t corev1.WeightedPodAffinityTerm) bool {
 		selector := t.PodAffinityTerm.LabelSelector

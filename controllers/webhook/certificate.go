@@ -55,7 +55,7 @@ func (o Options) Server() crwebhook.Server {
 }
 
 // Add adds the webhook to a manager. The manager is ready once there is a certificate. For
-// forbiddenPodLabels, see validation.Spec.
+// forbiddenPodLabels, see speccheck.Spec.
 func Add(m manager.Manager, o Options, forbiddenPodLabels []string) error {
 	if err := os.MkdirAll(o.CertDir, 0o700); err != nil {
 		return fmt.Errorf("create the directory for the webhook certificate: %w", err)

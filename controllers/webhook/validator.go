@@ -1,4 +1,4 @@
-// Package webhook rejects invalid objects at admission: networks that validation.Spec rejects, or whose objects the API
+// Package webhook rejects invalid objects at admission: networks that speccheck.Spec rejects, or whose objects the API
 // server would reject, tests whose expressions do not compile, and what exceeds package speclimits. Without the webhook,
 // the operator reports these errors.
 package webhook

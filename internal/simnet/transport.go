@@ -85,7 +85,7 @@ func (c nodeClient) SubmitRecord(_ context.Context, r *types.Record) string {
 	return ""
 }
 
-// authorityClient implements authority.Node. It gives errors the status that the server of a real node does.
+// authorityClient implements stakesync.Node. It gives errors the status that the server of a real node does.
 type authorityClient struct{ nodeClient }
 
 func (c authorityClient) Record(ctx context.Context, id types.Hash) (message.Record, error) {

@@ -38,7 +38,7 @@ func LoopbackAdmits(header string, allowed []string) bool {
 	return isPrivate || isFromProgram || slices.Contains(allowed, host)
 }
 
-// LoopbackRefusal explains a Host header that Admits rejects.
+// LoopbackRefusal explains a Host header that LoopbackAdmits rejects.
 func LoopbackRefusal(header string) string {
 	return fmt.Sprintf("This node does not serve the name %.256q: use localhost, or add the name to spec.api.allowedHosts or --allowed-hosts",
 		nameOfHost(header))

@@ -64,7 +64,9 @@ type closeError struct {
 
 func (e *closeError) Error() string { return e.reason }
 
-func newConn(ctx context.Context, cancel context.CancelCauseFunc, s *Server, ws *websocket.Conn, under *corkConn, share *quota.Share) *conn {
+func newConn(
+	ctx context.Context, cancel context.CancelCauseFunc, s *Server, ws *websocket.Conn, under *corkConn, share *quota.Share,
+) *conn {
 	size := int64(s.options.MaxInFlightRequests)
 	c := &conn{
 		caller: caller{server: s, ctx: ctx, address: ws.RemoteAddr().String()},

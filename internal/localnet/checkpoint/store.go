@@ -1,5 +1,5 @@
 // Package checkpoint saves and restores the files of all nodes of a local network. A checkpoint is a directory below
-// layout.Checkpoints, with a description and the same files as the network. Each operation takes effect with one rename.
+// state.CheckpointsDir, with a description and the same files as the network. Each operation takes effect with one rename.
 //
 // The package starts and stops no nodes: see package supervisor.
 package checkpoint

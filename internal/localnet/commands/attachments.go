@@ -39,7 +39,7 @@ type origin struct {
 	hasTurns bool
 }
 
-// attach is a localnet.AttachFunc.
+// attach is a admin.AttachFunc.
 func (d *attachmentDriver) attach(
 	ctx context.Context, a admin.Attachment,
 ) (result admin.AttachmentResult, detach func(admin.Departure) admin.AttachmentResult) {

@@ -18,7 +18,7 @@ import (
 	"github.com/posnet/posnet/internal/localnet/watch"
 )
 
-// checkpointDriver saves and restores the checkpoints of a running network. It implements localnet.Checkpoints.
+// checkpointDriver saves and restores the checkpoints of a running network. It implements admin.Checkpoints.
 type checkpointDriver struct {
 	*environment
 	faults *faultDriver

@@ -122,7 +122,7 @@ func (c *Commands) Close() {
 	c.miner.connections.Close()
 }
 
-// Handlers returns the commands for localnet.Serve.
+// Handlers returns the commands for admin.Serve.
 func (c *Commands) Handlers() admin.Handlers {
 	store := checkpoint.NewStore(c.env.Dir, c.env.Journal.CommandLines)
 	checkpoints := &checkpointDriver{environment: c.env, faults: c.faults, source: c.editor.source, store: store}
@@ -143,7 +143,7 @@ func (c *Commands) Handlers() admin.Handlers {
 	}
 }
 
-// exits is a localnet.ExitsFunc.
+// exits is a admin.ExitsFunc.
 func (c *Commands) exits() map[string]string {
 	reasons := map[string]string{}
 	for _, p := range c.env.network.State().Processes {

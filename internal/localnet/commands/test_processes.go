@@ -13,7 +13,7 @@ var errOverlap = errors.New("several test processes use this network at once, an
 
 // testProcesses decides whether a revert could undo the work of a test process that has not asked for it.
 type testProcesses struct {
-	attached map[string]*testProcess // by localnet.Attachment.Process
+	attached map[string]*testProcess // by admin.Attachment.Process
 
 	// hasLastingChanges means that a process whose changes must stay, such as a script that seeds the chain, has ended
 	// while others were attached. Their checkpoints can be older than those changes.

@@ -41,7 +41,7 @@ func IsPlanned(key types.PublicKey, plan []topology.Node) bool {
 	return slices.ContainsFunc(plan, func(n topology.Node) bool { return n.Keys.Sign == key })
 }
 
-// Stakes is the content of layout.Stakes: the stakes by name, as last seen on the chain.
+// Stakes is the content of state.StakesFile: the stakes by name, as last seen on the chain.
 type Stakes struct {
 	Network   types.Hash        `json:"network"` // the file outlives a reset
 	Effective map[string]uint64 `json:"effective"`

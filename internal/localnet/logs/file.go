@@ -1,5 +1,5 @@
 // Package logs stores the output of validator processes in files of limited size, and
-// extracts warnings and exit reasons from it.
+// extracts warnings and exit reasons from it. A Journal writes the log of the network itself, and keeps its notices.
 package logs
 
 import (

@@ -1,5 +1,5 @@
 // Package validator runs a validator of a local network in a child process, which is the
-// running program again, or another build of cmd/node.
+// running program again, or another build of cmd/node. It also checks the paths of such builds, and suspends processes.
 //
 // In the first case, the parent process holds the write end of the child's standard input.
 // Each byte is a request, such as for a graceful shutdown. At the end of the file, the parent is gone, even after

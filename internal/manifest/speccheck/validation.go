@@ -1,5 +1,5 @@
 // Package speccheck checks what the schema of a PosNetwork cannot. The webhook rejects an invalid
-// spec; without a webhook, the operator reports it in the status.
+// spec; without a webhook, the operator reports it in the status. A laptop rejects only some of these errors: see ForLaptop.
 package speccheck
 
 import (

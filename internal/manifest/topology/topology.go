@@ -1,6 +1,6 @@
 // Package topology turns the spec of a network, the public keys of its validators and the
 // addresses of their hosts into the genesis and a configuration per node. It is pure, and shared by
-// operator and laptop.
+// operator and laptop. It also knows which fields become the genesis, and therefore cannot change.
 package topology
 
 import (

@@ -1,4 +1,5 @@
-// Package loadgen sends signed transfers to a network and accounts for each of them.
+// Package loadgen sends signed transfers to a network and accounts for each of them. A Generator runs a load for
+// the user, and a Load runs that of a network test.
 //
 // The generator sends each record, with the same bytes, until a block contains it. It retries
 // after a rejection. If a connection breaks or a commit takes too long, it uses the next node.

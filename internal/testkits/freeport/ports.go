@@ -11,7 +11,7 @@ import (
 
 const (
 	// minPort and maxPort are below the ephemeral ports. Otherwise an outgoing connection could
-	// occupy the port of a restarting node. They are above the free ports of package localnet, which
+	// occupy the port of a restarting node. They are above the free ports of internal/localnet/ports, which
 	// does not know which blocks are reserved.
 	minPort, maxPort = 25_088, 32_768
 	// Max is the maximum number of consecutive ports: four for each of fifteen nodes.

@@ -1,6 +1,6 @@
 // Package quota divides a limited resource, such as connections or buffered
 // bytes, among the clients of a server. When the limit is reached, idle shares are revoked
-// in favor of new ones.
+// in favor of new ones. A Semaphore divides slots for work instead, and lets requests wait for them.
 package quota
 
 import (

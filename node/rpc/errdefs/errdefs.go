@@ -1,5 +1,6 @@
 // Package errdefs classifies errors of the node's parts. The client API maps each
-// kind to a status, so that no other part has to know the protocol of the clients.
+// kind to a status, so that no other part has to know the protocol of the clients. Some errors also name the block that
+// a node lacks, or the reason why it rejects a record.
 package errdefs
 
 import (

@@ -18,7 +18,7 @@ type missingError struct {
 
 func (e missingError) Unwrap() error { return e.error }
 
-// Wrap attaches m to an error, for Find. It changes neither the message nor the errdefs kind.
+// Wrap attaches m to an error, for FindMissing. It changes neither the message nor the kind.
 func (m Missing) Wrap(err error) error { return missingError{err, m} }
 
 // FindMissing returns the Missing that Wrap has attached to err, or to an error that err wraps.

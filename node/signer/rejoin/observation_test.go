@@ -133,12 +133,16 @@ func TestAddReports(t *testing.T) {
 		want       observation
 		awaitsEcho bool
 	}{
-		"a quorum reports":          {observation{}, newView(t, observerStakes, 5, 9, silent), waitingFor(0, 11), true},
-		"it reports no block":       {observation{}, newView(t, observerStakes, 0, 0, silent), waitingFor(0, 0), true},
-		"a peer has disconnected":   {observation{}, disconnected, waitingFor(0, 11), true},
-		"the quorum is lost":        {waitingFor(time.Hour, 3), newView(t, observerStakes, 5, silent, silent), observation{maxSignedHeight: 7}, false},
-		"a quorum without witness":  {observation{}, newView(t, ownQuorum, silent), observation{quorumAt: now}, false},
-		"a report during the wait":  {waitingFor(voteEchoTimeout-1, 7), newView(t, observerStakes, 5, 5, 9), waitingFor(voteEchoTimeout-1, 11), false},
+		"a quorum reports":        {observation{}, newView(t, observerStakes, 5, 9, silent), waitingFor(0, 11), true},
+		"it reports no block":     {observation{}, newView(t, observerStakes, 0, 0, silent), waitingFor(0, 0), true},
+		"a peer has disconnected": {observation{}, disconnected, waitingFor(0, 11), true},
+		"the quorum is lost": {
+			waitingFor(time.Hour, 3), newView(t, observerStakes, 5, silent, silent), observation{maxSignedHeight: 7}, false,
+		},
+		"a quorum without witness": {observation{}, newView(t, ownQuorum, silent), observation{quorumAt: now}, false},
+		"a report during the wait": {
+			waitingFor(voteEchoTimeout-1, 7), newView(t, observerStakes, 5, 5, 9), waitingFor(voteEchoTimeout-1, 11), false,
+		},
 		"a report after the wait":   {waitingFor(voteEchoTimeout, 7), newView(t, observerStakes, 5, 5, 9), waitingFor(voteEchoTimeout, 7), false},
 		"reports below an own vote": {waitingFor(0, 20), newView(t, observerStakes, 5, 5, 5), waitingFor(0, 20), false},
 	} {
