@@ -29,7 +29,7 @@ func TestCommandsDeclareResults(t *testing.T) {
 func TestOnlyFormatEncodesResults(t *testing.T) {
 	encoding := regexp.MustCompile(`\bjson\.(Marshal|MarshalIndent|NewEncoder)\(`)
 	otherUses := map[string]string{
-		"network/up_command.go":    "a variable for the helpers of the command",
+		"local/up_command.go":      "a variable for the helpers of the command",
 		"chain/proof.go":           "a file",
 		"chain/requests.go":        "a request",
 		"cluster/cluster.go":       "a request",
@@ -39,7 +39,7 @@ func TestOnlyFormatEncodesResults(t *testing.T) {
 		"cluster/mine.go":          "a request",
 		"cluster/nettest_apply.go": "a request",
 		"cluster/reset.go":         "a request",
-		"network/snapshot.go":      "MarshalJSON of a declared result",
+		"local/snapshot.go":        "MarshalJSON of a declared result",
 		"shrink/changes.go":        "a manifest",
 		"shrink/fields.go":         "a manifest",
 		"test/builtin.go":          "a manifest",
