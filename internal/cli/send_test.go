@@ -202,7 +202,7 @@ func TestSendPaysOnce(t *testing.T) {
 		if merges.Add(1) > 2 {
 			return response
 		}
-		return bytes.Replace(response, []byte(`202,"error":"Accepted"`), []byte(`400,"error":"pool[0].nonce is 1"`), 1)
+		return bytes.Replace(response, []byte(`202,"error":"Accepted"`), []byte(`400,"error":"nonce","reason":"NonceConflict"`), 1)
 	})
 	if err := <-startSend(t.Context(), url, "5", "--network", n.Genesis.Network().String()); err != nil {
 		t.Fatal(err)
