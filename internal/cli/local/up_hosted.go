@@ -48,7 +48,7 @@ func hostIn(dir string) admin.CommandFunc {
 	}
 }
 
-// runHosted is a admin.CommandFunc.
+// runHosted is an admin.CommandFunc.
 func runHosted(ctx context.Context, args []string) (result admin.CommandResult) {
 	root := usage.NewGroup("posnet", "")
 	if len(args) > 0 && hostedCommands[args[0]] != nil {

@@ -39,7 +39,7 @@ type origin struct {
 	hasTurns bool
 }
 
-// attach is a admin.AttachFunc.
+// attach is an admin.AttachFunc.
 func (d *attachmentDriver) attach(
 	ctx context.Context, a admin.Attachment,
 ) (result admin.AttachmentResult, detach func(admin.Departure) admin.AttachmentResult) {

@@ -143,7 +143,7 @@ func (c *Commands) Handlers() admin.Handlers {
 	}
 }
 
-// exits is a admin.ExitsFunc.
+// exits is an admin.ExitsFunc.
 func (c *Commands) exits() map[string]string {
 	reasons := map[string]string{}
 	for _, p := range c.env.network.State().Processes {

@@ -29,7 +29,7 @@ type settingsChange struct {
 	isOfTest bool
 }
 
-// set is a admin.SetFunc.
+// set is an admin.SetFunc.
 func (e *editor) set(ctx context.Context, s admin.Settings, report func(admin.SetProgress)) error {
 	ctx, cancel := e.untilShutdown(ctx)
 	defer cancel()
