@@ -137,16 +137,14 @@ func TestStakesHaveSeparators(t *testing.T) {
 
 // A sentence is no longer used if the node renames its message or an attribute.
 func TestSentencesMatchTheNode(t *testing.T) {
-	paths, err := filepath.Glob("../../../node/*/*/*.go")
-	if err != nil {
-		t.Fatal(err)
-	}
+	subjects, _ := filepath.Glob("../../../node/*/*.go") // the patterns are valid
+	parts, _ := filepath.Glob("../../../node/*/*/*.go")
 
 	sentences := maps.Clone(offenses)
 	sentences[stallMessage] = stallSentence
 	sentences[crowdingMessage] = crowdingSentence
 
-	for _, path := range append(paths, "../../../node/console/crowding.go") {
+	for _, path := range append(subjects, parts...) {
 		source, err := os.ReadFile(path)
 		if err != nil {
 			t.Fatal(err)
