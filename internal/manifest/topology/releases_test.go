@@ -40,6 +40,10 @@ func checkReleasedManifest(t *testing.T, r releasetest.Release, source, file str
 
 	released := loadValid(t, filepath.Join(source, file), needsCluster)
 
+	if file == "examples/shop/no-quorum.yaml" { // users' copies stay valid, but pause.yaml replaces it
+		return
+	}
+
 	current, err := manifest.LoadObjects([]string{filepath.Join(root, file)})
 	if err != nil {
 		t.Fatalf("scripts name this file: %v", err)
