@@ -223,7 +223,7 @@ func TestUnsupportedProtocol(t *testing.T) {
 	r.kubelet.InjectFaults(faults{OlderImage: "posnet.example/node:v9"})
 	r.edit("alpha", func(spec *v1alpha1.PosNetworkSpec) { spec.Image = "posnet.example/node:v9" })
 	r.await("alpha", "the rollout stops", func(n *v1alpha1.PosNetwork) bool {
-		return hasCondition(n, v1alpha1.ConditionStalled, "True "+conditions.ReasonRolloutBlocked+": kubectl posnet fork -n "+r.namespace+" alpha NEW --image posnet.example/node:v9")
+		return hasCondition(n, v1alpha1.ConditionStalled, "True "+conditions.ReasonRolloutBlocked+": Remove the image posnet.example/node:v9")
 	})
 	if n := r.get("alpha"); n.Status.OnlineStake < 7 {
 		t.Errorf("the status is %s", formatStatus(n))
