@@ -53,7 +53,7 @@ func TestWipeNeedsAnotherArchive(t *testing.T) {
 		}
 
 		wiped := test.Status.Steps[1].Wiped
-		if isRefused := len(wiped) == 0 && strings.Contains(message, "cannot restore keeper"); isRefused != (want == v1alpha1.VerdictError) {
+		if isRefused := len(wiped) == 0 && strings.Contains(message, "with keeper"); isRefused != (want == v1alpha1.VerdictError) {
 			t.Errorf("%s: it has wiped %q: %s", faults, wiped, message)
 		}
 	}
