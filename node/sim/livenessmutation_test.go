@@ -48,7 +48,7 @@ var livenessMutations = map[string]livenessMutation{
 	},
 	"wiped_validators_are_witnesses": {
 		grows:     true,
-		edit:      sourceEdit{"../signer/rejoin/floorrule.go", "; len(awaited) > 0 &&", "; false &&"},
+		edit:      sourceEdit{"../signer/rejoin/floorrule.go", "len(r.Awaited(h, configured)) > 0", "false"},
 		want:      "a chain that is left behind",
 		firstSeed: 7,
 	},
