@@ -144,16 +144,10 @@ func TestAdviceOnOtherRules(t *testing.T) {
 
 	r.kubelet.InjectFaults(faults{OlderImage: upgradedImage})
 	r.edit("alpha", func(spec *v1alpha1.PosNetworkSpec) { spec.Image = upgradedImage })
-	fork := s.awaitAdvice("alpha", `and fork the network: (.*? --image \S*\w)`)
+	s.awaitAdvice("alpha", `Remove the image (\S+) from the manifest`)
 
-	// After the upgrade of the operator, the image runs new networks, but still not this one.
-	stuck := map[string]bool{}
-	for _, pod := range r.pods("alpha") {
-		stuck[pod.Name] = true
-	}
-	r.kubelet.InjectFaults(faults{NotStarted: stuck})
-	r.assertContains(s.run(strings.Replace(fork, "NEW", "beta", 1)), "beta runs with")
-	r.awaitImage("beta", "alice", upgradedImage)
+	r.edit("alpha", func(spec *v1alpha1.PosNetworkSpec) { spec.Image = "" })
+	r.awaitReady("alpha")
 }
 
 func TestAdviceOfFork(t *testing.T) {
