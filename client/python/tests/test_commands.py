@@ -9,7 +9,7 @@ from posnet import PosnetError, ResetError
 # A program that hosts no commands, so that each is a process.
 UNHOSTED = """#!/usr/bin/env bash
 [ "$1" = up ] || exec posnet "$@"
-exec posnet "$@" > >(while read -r line; do echo "${line/\\"commands\\"/\\"ignored\\"}"; done)
+exec posnet "$@" > >(while read -r line; do echo "${line/\\"commands\\"/\\"commands\\":[],\\"ignored\\"}"; done)
 """
 
 
