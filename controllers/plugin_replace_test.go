@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/control/conditions"
+	testkube "github.com/posnet/posnet/internal/testkits/kubetest"
 )
 
 // rightsToReplace lack Nodes, Leases and the reading of claims.
@@ -160,4 +161,22 @@ func TestWipeOnLostHost(t *testing.T) {
 	r.awaitTerminating("dave")
 	r.host.NoticeLoss()
 	r.awaitVerdict("wipe", v1alpha1.VerdictError, "dave may still run")
+}
+
+// The new node makes no block until the user decides, so a wait for it would never end.
+func TestReplaceOfTheLastCopyEndsWithTheWayOut(t *testing.T) {
+	t.Parallel()
+	r := pluginEnv{testEnv: newEnvWithoutOperator(t)}
+	s := r.newShell()
+	r.kubeconfig = testkube.Shared().Kubeconfig(t)
+	r.context = leaveContext(t, r.kubeconfig)
+
+	r.startRealTimeOperator()
+	r.apply("alpha", "  validators: [{name: alice, stake: 1}]\n"+activeBuilder)
+	r.await("alpha", "there is a block", hasBlock)
+
+	output := r.run("replace alpha alice --accept-risk", usage.ExitFailed)
+	s.run(s.advice(output, acknowledgeCommand))
+	r.awaitCondition("alpha", v1alpha1.ConditionChainLost, "False Acknowledged")
+	r.awaitReady("alpha")
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
@@ -96,6 +97,17 @@ func (s *Step) CheckRemoval(n *v1alpha1.PosNetwork) error {
 		}
 	}
 	return nil
+}
+
+// CheckChain returns an error if the step has deleted the last copy of the chain. The new nodes then wait for the user.
+// A loss from before the step is no error, because the user may be replacing nodes to repair it.
+func (s *Step) CheckChain(n *v1alpha1.PosNetwork) error {
+	wasLost := meta.IsStatusConditionTrue(s.Plan.reading.Network.Status.Conditions, v1alpha1.ConditionChainLost)
+	if wasLost || !meta.IsStatusConditionTrue(n.Status.Conditions, v1alpha1.ConditionChainLost) {
+		return nil
+	}
+
+	return fmt.Errorf("the volume is replaced, but %s", meta.FindStatusCondition(n.Status.Conditions, v1alpha1.ConditionChainLost).Message)
 }
 
 // DecideStatus judges a status that was read after all pods became ready. It proceeds when the nodes vote.

@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/control/replace"
 )
 
@@ -152,5 +153,26 @@ func TestDecideStatus(t *testing.T) {
 		if (got.Action == replace.Proceed) != (tt.awaited == "") || !strings.HasPrefix(got.Awaited, tt.awaited) {
 			t.Errorf("%s: got %+v", name, got)
 		}
+	}
+}
+
+func TestOnlyANewLossOfTheChainEndsAStep(t *testing.T) {
+	chainIsLost := func(r *replace.Reading) {
+		lost := metav1.Condition{Type: v1alpha1.ConditionChainLost, Status: metav1.ConditionTrue}
+		r.Network.Status.Conditions = append(r.Network.Status.Conditions, lost)
+	}
+	intact, lost := readAt(second(20)).Network, readAt(second(20), chainIsLost).Network
+
+	step := replace.Step{Plan: runGuard(t, h4AtRisk, hostIsLost).plan}
+	if err := step.CheckChain(intact); err != nil {
+		t.Errorf("with an intact chain: %v", err)
+	}
+	if step.CheckChain(lost) == nil {
+		t.Error("the step waits for a chain that it has deleted")
+	}
+
+	repair := replace.Step{Plan: runGuard(t, h4AtRisk, all(hostIsLost, chainIsLost)).plan}
+	if err := repair.CheckChain(lost); err != nil {
+		t.Errorf("with an earlier loss: %v", err)
 	}
 }
