@@ -38,6 +38,7 @@ func (e *Flags) checkProject(reached message.Status) error {
 }
 
 func otherProjectError(server string) error {
-	return fmt.Errorf("no network of this project is running, and %s belongs to %s: to use that one, set --url 9000 or POSNET_URL",
+	return fmt.Errorf("no network of this project is running, and %s belongs to %s: "+
+		"stop that one and run posnet up, or to use it, set --url 9000 or POSNET_URL",
 		client.DefaultURL, server)
 }
