@@ -156,7 +156,7 @@ func (f *verifyFlags) openSources(ctx context.Context, args []string, errs io.Wr
 	}
 	if _, err := os.Stat(from); err != nil || strings.Contains(from, "://") {
 		if len(args) == 1 && !strings.Contains(from, ":") {
-			return nil, fmt.Errorf("%s is neither a directory nor HOST:PORT", from)
+			return nil, fmt.Errorf("%q is neither a directory nor HOST:PORT", from)
 		}
 		return f.openNode(ctx, from, errs)
 	}
