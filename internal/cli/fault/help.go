@@ -25,7 +25,8 @@ apply is delayed by 1s.`,
 
 	testfault.Wipe: `Restart validators without their blocks and votes, as if they had lost their
 disks. They keep their keys. The command returns when they vote again, and have
-the blocks back that their peers offer. A full node need not vote.
+the blocks back that their peers offer. A full node need not vote. The other
+validators must be a quorum, even with --yes.
 
 If only these nodes have some blocks, the command first waits until a peer has
 fetched them. It refuses if no peer gets them, if none makes progress for a

@@ -87,8 +87,8 @@ func CheckStake(faults []Fault, nodes []topology.Validator) error {
 	}
 	for _, name := range Listed(faults, Wipe) {
 		if stake := honest[groups[name]]; !quorum.IsReached(stake, total) {
-			return fmt.Errorf("the others cannot restore %s after wipe: it reaches %d of %d stake without faults, "+
-				"and %d is needed", name, stake, total, quorum.Needed(total))
+			return fmt.Errorf("the others cannot restore %s after wipe: its peers without faults hold %d of %d stake, "+
+				"and a quorum needs %d: wipe a validator with less stake, or end the other faults", name, stake, total, quorum.Needed(total))
 		}
 	}
 	return nil
