@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"testing/fstest"
+
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 var repository = os.DirFS("../..")
@@ -72,6 +74,8 @@ func TestCoresOfTheManualArePure(t *testing.T) {
 }
 
 func TestStalePathOfEachListIsFound(t *testing.T) {
+	suitetest.DependOnSources(t, "hack/layers")
+
 	for policy, want := range map[string]int{
 		`{layers: [a: node/pool], only: {node: node/pool$}, rules: [{in: [. !node/pool], deny: node net/http time.Now k8s.io}]}`: 0,
 
