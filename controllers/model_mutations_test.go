@@ -231,7 +231,9 @@ func TestModelFindsMutations(t *testing.T) {
 		},
 		"a move ignores old blocks": {
 			convergetest.Moves,
-			convergetest.Mutation{State: changeValidators(func(v *converge.Validator) { v.OldestBlock, v.Backfill = 1, nil })},
+			convergetest.Mutation{State: changeValidators(func(v *converge.Validator) {
+				v.OldestBlock, v.ExecutedFrom, v.Backfill = 1, 1, nil
+			})},
 			[]string{"invariant 6", "within keepBlocks"},
 		},
 		"a long wait means a lost host": {
