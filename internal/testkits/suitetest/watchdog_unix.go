@@ -12,7 +12,8 @@ import (
 // watchdogScript reads an entry of the environment, waits for the end of its input, and kills all processes that have
 // this entry. A process group would not do, because etcd, the API server and "posnet up --detach" leave theirs.
 //
-// It repeats the search, because a process can start another one just before it is killed. ps is for macOS.
+// It repeats the search, because a process can start another one just before it is killed. It also repeats an empty search
+// once, because a process has no environment while it loads its program. ps is for macOS.
 const watchdogScript = `
 read -r entry || exit
 read -r end
@@ -28,6 +29,7 @@ marked() {
 
 for attempt in 1 2 3 4 5 6 7 8 9 10; do
   pids=$(marked)
+  [ -n "$pids" ] || { sleep 1; pids=$(marked); }
   [ -n "$pids" ] || break
   kill -s KILL $pids
 done
