@@ -77,7 +77,7 @@ var mistakes = map[string]string{
 	`equivocate: [carol, dave]`:                             "43 of 100 stake",
 	`wipe: [alice]`:                                         "",
 	`wipe: [carol, dave]`:                                   "57 of 100 stake",
-	`wipe: [dave], disconnect: [dave]`:                      "reaches 0 of 100",
+	`wipe: [dave], disconnect: [dave]`:                      "hold 0 of 100",
 	`wipe: [dave], equivocate: [bob]`:                       "53 of 100 stake",
 	`wipe: [archive]`:                                       "prune old blocks",
 
