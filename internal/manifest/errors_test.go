@@ -27,11 +27,14 @@ func invalidManifests() map[string]invalidManifest {
 	}
 	_, nameRule, _ := strings.Cut(loadSchema().Rules[0].Message, ": ")
 	return map[string]invalidManifest{
-		"empty":                {"", "m.yaml: the file has 0 objects, and must have one" + hint},
-		"comment only":         {"# nothing\n---\n", "m.yaml: the file has 0 objects, and must have one" + hint},
-		"text":                 {"hello", "m.yaml:1: expected an object with apiVersion and kind"},
-		"list":                 {"[1, 2]", "m.yaml:1: expected an object with apiVersion and kind"},
-		"syntax error":         {manifestHeader + alice + "  builder: {when: [\n", "m.yaml:6: invalid YAML: did not find expected node content: *"},
+		"empty":        {"", "m.yaml: the file has 0 objects, and must have one" + hint},
+		"comment only": {"# nothing\n---\n", "m.yaml: the file has 0 objects, and must have one" + hint},
+		"text":         {"hello", "m.yaml:1: expected an object with apiVersion and kind"},
+		"list":         {"[1, 2]", "m.yaml:1: expected an object with apiVersion and kind"},
+		"syntax error": {
+			manifestHeader + alice + "  builder: {when: [\n",
+			"m.yaml:6: invalid YAML: did not find expected node content: *",
+		},
 		"binary":               {"\x00\x01\x02", "m.yaml:1: invalid YAML: control characters are not allowed: *"},
 		"Latin-1 in a name":    {name("caf\xe9"), "m.yaml:3: metadata.name: " + nameRule},
 		"digits as name":       {manifestHeader + "  validators: [{name: 007, stake: 1}]", "m.yaml:5: spec.validators[0].name: 007" + quotes},

@@ -47,7 +47,8 @@ func (s *Scenario) newEngineNodes() []Node {
 				c.Peers = append(c.Peers, config.Peer{Name: fmt.Sprint("n", j), Key: peer})
 			}
 		}
-		nodes[i] = Node{Config: c, Keys: config.Keys{Sign: s.privateKey("validator", first), VRF: s.privateKey("vrf", first)}, Defect: s.Engines.Defect}
+		keys := config.Keys{Sign: s.privateKey("validator", first), VRF: s.privateKey("vrf", first)}
+		nodes[i] = Node{Config: c, Keys: keys, Defect: s.Engines.Defect}
 	}
 	return nodes
 }
@@ -56,7 +57,9 @@ func (s *Scenario) newEngineNodes() []Node {
 func (w *Simulation) startEngines() error {
 	g := &genesis.Genesis{
 		Name: "sim", Time: epoch, Nonce: types.SumHash(fmt.Append(nil, w.Seed)), Authority: w.privateKey("authority", 0).Public(),
-		Params: genesis.Params{OpenAccounts: true, BlockReward: 1, Faucet: true, FaucetMax: initialBalance, MaxUnsignedPerSecond: maxUnsignedPerSecond},
+		Params: genesis.Params{
+			OpenAccounts: true, BlockReward: 1, Faucet: true, FaucetMax: initialBalance, MaxUnsignedPerSecond: maxUnsignedPerSecond,
+		},
 	}
 	if w.Engines.guests > 0 {
 		g.Params.Guests = true
@@ -69,7 +72,9 @@ func (w *Simulation) startEngines() error {
 
 	for i := range w.Keys {
 		if v, ok := w.Epochs[0].Set.ByKey(w.Keys[i]); ok && i == w.nodesOf(v.Key)[0] {
-			g.Validators = append(g.Validators, genesis.Validator{Name: v.Name, Key: v.Key, VRFKey: w.engineNodes[i].Keys.VRF.Public(), Stake: v.Stake})
+			g.Validators = append(g.Validators, genesis.Validator{
+				Name: v.Name, Key: v.Key, VRFKey: w.engineNodes[i].Keys.VRF.Public(), Stake: v.Stake,
+			})
 		}
 	}
 	for i := range w.Engines.Clients {
@@ -142,7 +147,10 @@ func (w *Simulation) spam() {
 	key := w.privateKey("spammer", w.spammers)
 	records := make([]*types.Record, w.Engines.Spam)
 	for i := range records {
-		r := &types.Record{Type: types.Transfer, Time: p.now(), Sender: types.KeyedAccount(key.Public()), Receiver: w.clients[0].account, Amount: 1, Nonce: uint64(1 + 2*i)}
+		r := &types.Record{
+			Type: types.Transfer, Time: p.now(), Sender: types.KeyedAccount(key.Public()), Receiver: w.clients[0].account,
+			Amount: 1, Nonce: uint64(1 + 2*i),
+		}
 		records[i] = r.Sign(w.networkID, key)
 	}
 	p.do(func() { _, _ = p.submit(records) })
@@ -158,7 +166,8 @@ func (c *client) nextStakeChange(p *engineProcess) *types.Record {
 	for i, key := range w.Keys {
 		if want, _ := w.Epochs[w.epoch].Set.ByKey(key); want.Stake != w.configuredStake(key) {
 			return c.sign(p, &types.Record{
-				Type: types.StakeChange, Time: p.now(), Validator: key, VRFKey: w.engineNodes[i].Keys.VRF.Public(), Name: w.nodes[i].name, Stake: want.Stake,
+				Type: types.StakeChange, Time: p.now(), Validator: key, VRFKey: w.engineNodes[i].Keys.VRF.Public(),
+				Name: w.nodes[i].name, Stake: want.Stake,
 			})
 		}
 	}
