@@ -317,7 +317,7 @@ type ValidatorStatus struct {
 	// +optional
 	ExecutedFrom int64 `json:"executedFrom,omitempty"`
 
-	// backfill says whether the node fetches older blocks: Active, Idle, Blocked, or NoSpace if its volume holds no more.
+	// backfill reports whether the node fetches older blocks: Active, Idle, Blocked, or NoSpace if its volume holds no more.
 	// It is absent if the node is offline, or does not report it.
 	// +optional
 	Backfill string `json:"backfill,omitempty"`

@@ -4225,9 +4225,10 @@ spec:
                       description: address of the client API, host:port.
                       type: string
                     backfill:
-                      description: 'backfill says whether the node fetches older blocks:
-                        Active, Idle, Blocked, or NoSpace if its volume holds no more.
-                        It is absent if the node is offline, or does not report it.'
+                      description: 'backfill reports whether the node fetches older
+                        blocks: Active, Idle, Blocked, or NoSpace if its volume holds
+                        no more. It is absent if the node is offline, or does not
+                        report it.'
                       type: string
                     backfillObstacle:
                       description: backfillObstacle is the reason that the node reports
