@@ -84,6 +84,13 @@ func TestReplaceOnDrain(t *testing.T) {
 			c.reconcile()
 			c.wantDeleted()
 
+			// A command that deletes another volume must learn of the move in time.
+			for _, v := range c.network().Status.ValidatorStatuses {
+				if isDue := v.Name == "d" && (tt.isMoved || tt.rejected != ""); v.Moving != isDue {
+					t.Errorf("%s is moving: %v, want %v", v.Name, v.Moving, isDue)
+				}
+			}
+
 			c.advance(10 * time.Second)
 			c.poll(2)
 			c.reconcile()

@@ -283,6 +283,11 @@ type ValidatorStatus struct {
 	// +optional
 	Starting bool `json:"starting,omitempty"`
 
+	// moving is true while the operator moves the node off a draining host. It begins at least ten seconds before the
+	// volume is deleted, so that a command that deletes another volume can wait.
+	// +optional
+	Moving bool `json:"moving,omitempty"`
+
 	// version of the node's program, as the node last reported it.
 	// +optional
 	Version string `json:"version,omitempty"`

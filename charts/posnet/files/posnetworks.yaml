@@ -4286,6 +4286,12 @@ spec:
                         drawn, but another one won.
                       format: int64
                       type: integer
+                    moving:
+                      description: moving is true while the operator moves the node
+                        off a draining host. It begins at least ten seconds before
+                        the volume is deleted, so that a command that deletes another
+                        volume can wait.
+                      type: boolean
                     name:
                       description: name of the validator or replica.
                       type: string

@@ -129,6 +129,7 @@ type Node struct {
 
 	// Set only in a cluster.
 	Zone       string // of Host, if that is known
+	IsMoving   bool   // its move off a draining host is due or under way
 	IsPodReady bool
 	ReadyFor   time.Duration // with IsPodReady
 	PodAddress string        // at which the node is polled

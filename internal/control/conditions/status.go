@@ -156,6 +156,7 @@ func (e *evaluation) validatorStatuses(previous []v1alpha1.ValidatorStatus) []v1
 		v := old[n.Name]
 		v.Name, v.Address, v.Stake, v.Online = n.Name, n.Address, toInt64(n.Stake), n.Status != nil
 		v.Starting = slices.Contains(e.startingNodes, n.Name)
+		v.Moving = n.IsMoving
 		v.Voting = e.standings[i].Counts
 		v.Absence = absences[e.standings[i].State]
 		v.Host = e.hosts[n.Name]

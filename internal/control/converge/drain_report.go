@@ -193,7 +193,12 @@ func reportWait(w drainWait, a *Actions) {
 func (a *Actions) Expects(node string, issue conditions.Issue) bool {
 	lacksHost := issue.Reason == conditions.ReasonUnschedulable || issue.Reason == conditions.ReasonNodeLost
 
-	return lacksHost && (node == a.dueMove || slices.Contains(a.moving, node))
+	return lacksHost && a.Moves(node)
+}
+
+// Moves reports whether the move of a node is due or under way.
+func (a *Actions) Moves(node string) bool {
+	return node == a.dueMove || slices.Contains(a.moving, node)
 }
 
 // IsMoving reports whether a move is due or under way.

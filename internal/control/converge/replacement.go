@@ -133,7 +133,7 @@ func (r Replacement) LateVoter() string {
 	return ""
 }
 
-// StartingVoter returns another validator that is about to return, if the chain needs the votes of this one until then.
+// StartingVoter returns another validator that starts or moves, if the chain needs the votes of this one until its return.
 // For a validator that does not vote there is none, because the other one may be waiting for it.
 func (r Replacement) StartingVoter() (name string, exists bool) {
 	if !r.validator.Voting || r.Risk() == "" {
@@ -141,7 +141,8 @@ func (r Replacement) StartingVoter() (name string, exists bool) {
 	}
 
 	for _, v := range r.network.Status.ValidatorStatuses {
-		if v.Starting && v.EffectiveStake > 0 && v.Name != r.validator.Name {
+		isReturning := v.Starting || v.Moving
+		if isReturning && v.EffectiveStake > 0 && v.Name != r.validator.Name {
 			return v.Name, true
 		}
 	}

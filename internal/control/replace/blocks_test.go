@@ -125,6 +125,7 @@ func TestAcceptedRiskStillWaitsForAStartingPeer(t *testing.T) {
 	carolStarts := during(0, startEnds, editStatus("carol", func(v *v1alpha1.ValidatorStatus) {
 		v.Online, v.Voting, v.Starting = false, false, true
 	}))
+	carolMoves := during(0, startEnds, isMoving("carol"))
 	daveIsDown := editStatus("dave", func(v *v1alpha1.ValidatorStatus) { v.Online, v.Voting = false, false })
 
 	for name, tt := range map[string]struct {
@@ -132,6 +133,9 @@ func TestAcceptedRiskStillWaitsForAStartingPeer(t *testing.T) {
 		waits   bool
 	}{
 		"the chain needs dave":   {carolStarts, true},
+		"her move is due":        {carolMoves, true},
+		"her pod has just ended": {all(carolMoves, during(0, startEnds, podIsGone("carol"))), true},
+		"his own move is due":    {isMoving("dave"), false},
 		"she may wait for him":   {all(carolStarts, daveIsDown), false},
 		"she is not coming back": {editStatus("carol", func(v *v1alpha1.ValidatorStatus) { v.Online, v.Voting = false, false }), false},
 	} {

@@ -103,6 +103,11 @@ func isOffline(name string) change {
 	return editStatus(name, func(v *v1alpha1.ValidatorStatus) { v.Online, v.Voting = false, false })
 }
 
+// isMoving is the status until the first poll that misses the node.
+func isMoving(name string) change {
+	return editStatus(name, func(v *v1alpha1.ValidatorStatus) { v.Moving = true })
+}
+
 func isBanned(name string) change {
 	return editStatus(name, func(v *v1alpha1.ValidatorStatus) { v.Staking.State = v1alpha1.ValidatorBanned })
 }

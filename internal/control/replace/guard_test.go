@@ -109,6 +109,7 @@ func TestGuardNeedsQuorumOfOthers(t *testing.T) {
 	checkGuard(t, map[string]guardCase{
 		"another is offline":           {dave, isOffline("bob"), 0, lacksQuorum},
 		"the user accepts that":        {daveAtRisk, isOffline("bob"), 1, replacesDave},
+		"another is about to move":     {dave, isMoving("bob"), 0, lacksQuorum},
 		"only a pod shows it":          {dave, podIsGone("bob"), 0, lacksQuorum},
 		"the host is pending":          {dave, isOffline("bob"), 0, "; if host h4 does not respond, shut it down first. Accept"},
 		"the host is settled":          {dave, during(1, 99, isOffline("bob")), 1, "more than two thirds are required. Accept"},

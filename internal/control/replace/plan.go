@@ -70,7 +70,8 @@ func (p *Plan) order(selected []string) {
 	var down []string
 	for _, v := range n.Status.ValidatorStatuses {
 		isOnLostHost := p.hosts[p.reading.podHost(v.Name)].state == converge.HostLost
-		if isOnLostHost || freshness.IsDown(p.reading.Pods[v.Name]) {
+		isAboutToEnd := v.Moving && !slices.Contains(selected, v.Name) // the operator does not wait for this command
+		if isOnLostHost || isAboutToEnd || freshness.IsDown(p.reading.Pods[v.Name]) {
 			down = append(down, v.Name)
 		}
 	}
