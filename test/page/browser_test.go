@@ -122,6 +122,8 @@ type tab struct {
 	ws       *websocket.Conn
 	lastID   int
 	problems []string // exceptions and errors that the browser reported
+
+	clickedAt time.Time // of the last event of the mouse
 }
 
 // newTab opens an empty page. It has a window of its own, because a tab in the background stops refreshing.
