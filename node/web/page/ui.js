@@ -246,16 +246,33 @@ function scale(segments, total) {
   return [...shown, total];
 }
 
-/** A long text, such as a hash, shortened on screen and whole in the clipboard. */
-export function Copy({ text, label, children }) {
+/**
+ * Copies what read returns at the time of the click, unless that is undefined.
+ * @param {{read: () => string | undefined, label: string, title?: string, children?: unknown}} props
+ */
+export function CopyButton({ read, label, title, children }) {
   const [done, setDone] = useState(false);
   const copy = async () => {
+    const text = read();
+    if (text === undefined) return;
+
     await copyText(text);
     setDone(true);
     setTimeout(() => setDone(false), 1500);
   };
-  return html`<button type="button" class="copy" title=${t("copyText", { text: text.slice(0, 200) })} aria-label=${label ?? t("copyText", { text: short(text) })} onClick=${copy}>${done ? t("copied") : children ?? html`<code>${short(text)}</code>`}</button>`;
+
+  return html`
+    <button type="button" class="copy" title=${title} aria-label=${label} onClick=${copy}>
+      ${done ? t("copied") : children}
+    </button>`;
 }
+
+/** A long text, such as a hash, shortened on screen and whole in the clipboard. */
+export const Copy = ({ text, label, children }) => html`
+  <${CopyButton} read=${() => text} title=${t("copyText", { text: text.slice(0, 200) })}
+    label=${label ?? t("copyText", { text: short(text) })}>
+    ${children ?? html`<code>${short(text)}</code>`}
+  <//>`;
 
 /** A hash or a key to copy: whole where there is room. */
 export const Hash = ({ text }) => html`
