@@ -6,6 +6,7 @@ import { language, languages, t } from "./text.js";
 import { html } from "./ui.js";
 import { Banners, EventsView } from "./feed.js";
 import { keepFocus } from "./focus.js";
+import { dropRepeatedGestures } from "./gesture.js";
 import { Home } from "./home.js";
 import { Join } from "./join.js";
 import { RetryNotice } from "./notice.js";
@@ -107,4 +108,5 @@ effect(() => {
 });
 render(html`<${Page} />`, document.body);
 keepFocus();
+dropRepeatedGestures();
 start();
