@@ -124,6 +124,9 @@ func (w *Witness) Observe(s Sample) {
 	if s.Head != w.last.Head {
 		w.headAge = 0
 	}
+	if w.last.HasFaults && !s.HasFaults {
+		w.forgetMisses()
+	}
 	w.last = s
 
 	current := make(map[string]*record, len(s.Validators))
@@ -140,6 +143,16 @@ func (w *Witness) Observe(s Sample) {
 			w.observeVotes(v)
 		} else {
 			w.Reconnect(v.Name, v.VoteHeight)
+		}
+	}
+}
+
+// forgetMisses ends the silences that a fault may have caused. On an idle chain, no vote would end them. If a block is
+// due, these validators are unheard until they vote.
+func (w *Witness) forgetMisses() {
+	for _, r := range w.records {
+		if r.misses > 0 {
+			r.misses, r.chances, r.hasVoted = 0, 0, false
 		}
 	}
 }

@@ -318,3 +318,18 @@ func TestReconnectIgnoresVotesOfEarlierProcess(t *testing.T) {
 		t.Error("a vote of the new process does not count")
 	}
 }
+
+// The votes that a fault has kept away say nothing about a validator afterwards.
+func TestSilenceEndsWithTheFault(t *testing.T) {
+	absent := func(w *Witness) (reason string) {
+		for _, a := range w.Absent() {
+			reason = string(a.Reason)
+		}
+		return reason
+	}
+
+	checkTimelines(t, absent, map[string][]phase{
+		"the chain becomes idle":   {after(20, "silent", waiting, faulty), after(1, "", block, fetches)},
+		"the validator stays mute": {after(20, "silent", waiting, faulty), after(1, "", waiting), after(graceSeconds, "silent", waiting)},
+	})
+}
