@@ -86,7 +86,7 @@ func diagnose(t *testing.T, cache *liveness.Cache, fault, suffix string) message
 	injector.FollowFile(dir, self.Name)
 
 	status := message.Status{Name: self.Name, Key: self.Key, Ready: true, Voting: true, Faults: injector.Status()}
-	return *cmp.Or(cache.Diagnose(status, list, nil), &message.Halt{})
+	return *cmp.Or(cache.Diagnose(status, list, nil).Halt, &message.Halt{})
 }
 
 type emptyMesh struct{}

@@ -8,39 +8,71 @@ import (
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
-// Diagnose returns why a node expects no next block, from its own reports; nil: it does expect one.
-func Diagnose(s message.Status, list message.Validators, peers []message.Peer) *message.Halt {
+// Diagnosis is what one node concludes from its own reports.
+type Diagnosis struct {
+	Halt   *message.Halt   // nil if the node expects a next block
+	Quorum *message.Quorum // nil if the node cannot know it, because it catches up or is cut off
+}
+
+// Diagnose returns whether a node expects a next block, and from whom.
+func Diagnose(s message.Status, list message.Validators, peers []message.Peer) Diagnosis {
 	return new(Cache).Diagnose(s, list, peers)
 }
 
 // Cache keeps the last diagnosis of one node. With faults of links, the work is cubic in the number of nodes, and any
 // client can ask for it.
-type Cache struct{ last *diagnosis }
+type Cache struct{ last *cached }
 
-type diagnosis struct {
-	nodes   []Node
-	notices []string
-	halt    *message.Halt
+type cached struct {
+	nodes            []Node
+	notices, unheard []string
+	result           Diagnosis
 }
 
 // Diagnose is like the function.
-func (c *Cache) Diagnose(s message.Status, list message.Validators, peers []message.Peer) *message.Halt {
+func (c *Cache) Diagnose(s message.Status, list message.Validators, peers []message.Peer) Diagnosis {
 	if !s.Ready && slices.ContainsFunc(peers, func(p message.Peer) bool { return p.Height > s.Height }) {
-		return nil // its validators may be outdated
+		return Diagnosis{} // its validators may be outdated
 	}
 
 	n := observe(s, list, peers)
-	d := &diagnosis{nodes: n.Nodes, notices: notices(s)}
-	if last := c.last; last != nil && slices.Equal(last.nodes, d.nodes) && slices.Equal(last.notices, d.notices) {
-		return last.halt
+	now := &cached{nodes: n.Nodes, notices: notices(s), unheard: s.Unheard}
+	if c.last == nil || !c.last.hasInputsOf(now) {
+		now.result = n.diagnose(s)
+		c.last = now
+	}
+	return c.last.result
+}
+
+func (c *cached) hasInputsOf(other *cached) bool {
+	return slices.Equal(c.nodes, other.nodes) && slices.Equal(c.notices, other.notices) && slices.Equal(c.unheard, other.unheard)
+}
+
+// diagnose takes the network as the node of a status sees it.
+func (n Network) diagnose(s message.Status) Diagnosis {
+	// In a halt that faults cause, correct validators wait, and seem silent to a node that is a step ahead. For example,
+	// one that withholds counts its own prevote, and then misses the precommits of all others.
+	if s.Faults != nil {
+		if explained := n.withoutAbsences(); explained.Halt() != nil {
+			n = explained
+		}
 	}
 
-	if d.halt = n.Halt(); d.halt == nil && n.isCutOff(s.Name) {
-		d.halt = newHalt(message.HaltCutOff, "%s is cut off from too many validators", s.Name)
+	halt := n.Halt()
+	if halt == nil && n.isCutOff(s.Name) {
+		return Diagnosis{Halt: newHalt(message.HaltCutOff, "%s is cut off from too many validators", s.Name)}
 	}
-	c.last = d
 
-	return d.halt
+	reached := n.applyDrops()
+	q := reached.count()
+	switch {
+	case halt != nil:
+	case reached.needsOneValidator():
+		q.Outlook = message.OutlookTight
+	case s.Faults == nil && len(s.Unheard) == 0: // otherwise, a validator that counts may be of no help
+		q.Outlook = message.OutlookSpare
+	}
+	return Diagnosis{Halt: halt, Quorum: q}
 }
 
 // observe returns the network as a node sees it. A peer that a fault hides from it counts as running.

@@ -50,7 +50,7 @@ func TestDiagnose(t *testing.T) {
 			peers = append(peers, message.Peer{Name: name, Key: v.Key, Online: v.Online, Suspended: tt.suspended == name})
 		}
 
-		if got := cmp.Or(Diagnose(s, list, peers[1:]), &message.Halt{}); got.Reason != tt.want {
+		if got := cmp.Or(Diagnose(s, list, peers[1:]).Halt, &message.Halt{}); got.Reason != tt.want {
 			t.Errorf("%+v: got %+v", tt, got)
 		}
 	}
@@ -131,7 +131,7 @@ func TestDiagnoseNamesCause(t *testing.T) {
 		"a quorum of them suffices":        {viewOf("e").announce("withhold d", "cut e:", "cut d:e"), ""},
 		"a truncated notice is ignored":    {viewOf("a").announce("cut :a b…"), ""},
 	} {
-		if halt := Diagnose(tt.view.status, tt.view.list, tt.view.peers); !haltSays(halt, tt.want) {
+		if halt := Diagnose(tt.view.status, tt.view.list, tt.view.peers).Halt; !haltSays(halt, tt.want) {
 			t.Errorf("%s: got %+v, want %q", name, halt, tt.want)
 		}
 	}
@@ -150,7 +150,7 @@ func TestNodeThatCatchesUpReportsNoHalt(t *testing.T) {
 		v.status.Ready = tt.isReady
 		v.peers[0].Height = tt.peerHeight
 
-		if halt := Diagnose(v.status, v.list, v.peers); (halt != nil) != tt.wantHalt {
+		if halt := Diagnose(v.status, v.list, v.peers).Halt; (halt != nil) != tt.wantHalt {
 			t.Errorf("%s: got %+v", name, halt)
 		}
 	}
@@ -168,11 +168,11 @@ func TestCacheKeepsDiagnosisUntilNodesOrFaultsChange(t *testing.T) {
 		{viewOf("a").announce("cut :b"), ""},
 		{viewOf("a").announce("cut :b").disconnect("cd"), "only 2 of 4 stake is online"},
 	} {
-		halt := cache.Diagnose(tt.view.status, tt.view.list, tt.view.peers)
+		halt := cache.Diagnose(tt.view.status, tt.view.list, tt.view.peers).Halt
 		if !haltSays(halt, tt.want) {
 			t.Errorf("got %+v, want %q", halt, tt.want)
 		}
-		if again := cache.Diagnose(tt.view.status, tt.view.list, tt.view.peers); again != halt {
+		if again := cache.Diagnose(tt.view.status, tt.view.list, tt.view.peers).Halt; again != halt {
 			t.Errorf("%q was computed again", tt.want)
 		}
 	}

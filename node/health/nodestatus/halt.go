@@ -22,16 +22,22 @@ type Halts struct {
 	cache liveness.Cache
 }
 
-// Query is liveness.Diagnose with the lists of a node. If it cannot get them, it returns what the status has.
+// Query returns the halt that liveness.Diagnose finds with the lists of a node. Without them, it returns that of the status.
 func (h *Halts) Query(ctx context.Context, node Source, s message.Status) *message.Halt {
+	return h.diagnose(ctx, node, s).Halt
+}
+
+func (h *Halts) diagnose(ctx context.Context, node Source, s message.Status) liveness.Diagnosis {
+	reported := liveness.Diagnosis{Halt: s.Halt} // its quorum may ignore faults
+
 	list, err := node.Validators(ctx, 0)
 	if err != nil || len(list.Validators) == 0 {
-		return s.Halt
+		return reported
 	}
 
 	peers, err := node.Peers(ctx)
 	if err != nil {
-		return s.Halt
+		return reported
 	}
 
 	h.mu.Lock()
@@ -42,15 +48,27 @@ func (h *Halts) Query(ctx context.Context, node Source, s message.Status) *messa
 
 // Revise corrects a status that was made without knowing its faults.
 func (h *Halts) Revise(ctx context.Context, node Source, s message.Status) message.Status {
+	d := h.diagnose(ctx, node, s)
+
 	absences := liveness.Absences(s)
 	isHidden := func(a message.Absence) bool { return !absences[a.Name].IsAbsence() }
-
-	halt := h.Query(ctx, node, s)
-	if halt == nil && s.Halt != nil && slices.ContainsFunc(s.Absent, isHidden) {
-		s.Warning = strings.TrimPrefix(strings.TrimPrefix(s.Warning, s.Halt.Message), "; ")
+	onlyWaits := func(a message.Absence) bool { // for the end of a halt that the faults cause
+		if d.Quorum == nil || a.Reason != message.AbsentSilent {
+			return false
+		}
+		_, isExcluded := liveness.ExclusionOf(d.Quorum, a.Name)
+		return !isExcluded
 	}
 
-	s.Halt = halt
-	s.Absent = slices.DeleteFunc(slices.Clone(s.Absent), isHidden)
+	switch {
+	case s.Halt == nil:
+	case d.Halt == nil && slices.ContainsFunc(s.Absent, isHidden):
+		s.Warning = strings.TrimPrefix(strings.TrimPrefix(s.Warning, s.Halt.Message), "; ")
+	case d.Halt != nil && slices.ContainsFunc(s.Absent, onlyWaits):
+		s.Warning = strings.Replace(s.Warning, s.Halt.Message, d.Halt.Message, 1)
+	}
+
+	s.Halt, s.Quorum = d.Halt, d.Quorum
+	s.Absent = slices.DeleteFunc(slices.Clone(s.Absent), func(a message.Absence) bool { return isHidden(a) || onlyWaits(a) })
 	return s
 }

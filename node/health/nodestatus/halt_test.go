@@ -3,6 +3,7 @@ package nodestatus_test
 import (
 	"context"
 	"errors"
+	"reflect"
 	"testing"
 
 	"github.com/posnet/posnet/node/health/nodestatus"
@@ -90,5 +91,18 @@ func TestRevise(t *testing.T) {
 		if reasonOf(got.Halt) != c.wantHalt || len(got.Absent) != c.wantAbsent || got.Warning != c.wantWarning {
 			t.Errorf("%s: the halt is %+v, the absences %v, the warning %q", name, got.Halt, got.Absent, got.Warning)
 		}
+	}
+}
+
+func TestReviseBlamesOnlyTheNodeThatWithholds(t *testing.T) {
+	s := statusOfAlice(&message.Halt{Reason: message.HaltNoQuorum, Message: "bob is silent"})
+	s.Warning = s.Halt.Message
+	s.Absent = []message.Absence{{Name: "bob", Reason: message.AbsentSilent}}
+	s.Faults = &message.FaultStatus{Rules: &message.FaultRules{Withhold: []string{"alice"}}}
+
+	got := new(nodestatus.Halts).Revise(t.Context(), source{isBobOnline: true}, s)
+	want := &message.Quorum{Stake: 1, Excluded: []message.Exclusion{{Name: "alice", Reason: message.ExcludedWithholding}}}
+	if !reflect.DeepEqual(got.Quorum, want) || len(got.Absent) > 0 || got.Warning != got.Halt.Message {
+		t.Errorf("the quorum is %+v, the absences %v, the warning %q", got.Quorum, got.Absent, got.Warning)
 	}
 }

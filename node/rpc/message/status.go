@@ -110,6 +110,9 @@ type Status struct {
 
 	// LastRevert is where the newest revert led. It is absent without a revert, or if the node has no record of it.
 	LastRevert *Revert `json:"lastRevert,omitempty"`
+
+	// Quorum is who can vote. It is absent while this node cannot know that, because it catches up or is cut off.
+	Quorum *Quorum `json:"quorum,omitempty"`
 }
 
 // Revert names the checkpoint to which a network went back.

@@ -63,7 +63,9 @@ func (r *Reader) Status(context.Context) (message.Status, error) {
 	if !head.Next.Validators.IsQuorum(s.OnlineStake) {
 		s.PeerError = r.peerError(head.Next.Validators)
 	}
-	if s.Halt = liveness.Diagnose(s, listVoters(head.Next, online), peerStates); s.Halt != nil {
+	diagnosis := liveness.Diagnose(s, listVoters(head.Next, online), peerStates)
+	s.Halt, s.Quorum = diagnosis.Halt, diagnosis.Quorum
+	if s.Halt != nil {
 		s.Warning = s.Halt.Message
 	}
 	if penalty := penaltyWarning(head.Staking, r.config.Validator); penalty != "" {

@@ -1139,6 +1139,18 @@ export interface Status {
     /** of the checkpoint */
     height: number;
   };
+  /** Quorum is who can vote. It is absent while this node cannot know that, because it catches up or is cut off. */
+  quorum?: {
+    /** of the validators that can vote */
+    stake: number;
+    /** the other validators with stake */
+    excluded?: {
+      name: string;
+      reason: string;
+    }[];
+    /** Outlook is absent if this node cannot tell what a further failure would do, and if the chain is halted. */
+    outlook?: string;
+  };
 }
 
 /** TestResult is the outcome of one statistical test. */
