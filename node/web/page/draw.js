@@ -1,5 +1,6 @@
 // The draw of a block, repeated in the browser.
 import { SkippedSets, blockFacts } from "./block.js";
+import { draw } from "./client.js";
 import { Heading, Neighbors, blockLink } from "./layout.js";
 import { guestName } from "./names.js";
 import { useRounds } from "./rounds.js";
@@ -40,11 +41,7 @@ export function Draw({ id }) {
       facts=${[blockLink(height), ...blockFacts(header)]}>${neighbors}<//>
     <${Steps} height=${height} seed=${data.seed} place=${last} name=${names[last.key]} />
     <${Card}>
-      ${order.slice(0, -1).map((place) => html`
-        <div class="earlier">
-          <${EarlierRound} seen=${seen} round=${place.round} name=${names[place.key]} />
-          <${Places} place=${place} names=${names} />
-        </div>`)}
+      <${EarlierRounds} ...${data} seen=${seen} names=${names} />
       <${Places} place=${last} names=${names} />
       <${Verdict} good>${t("recomputed", { share: percent(stake.signed / stake.total, 0) })}<//>
       ${data.skippedSets && html`<${SkippedSets} />`}
@@ -52,6 +49,29 @@ export function Draw({ id }) {
     <//>
     <${Agreement} seen=${seen} height=${height} />
     <${WhatIf} ...${data} names=${names} />`;
+}
+
+/**
+ * The rounds without a block. Once all participants have had their turn, the order repeats without a new draw.
+ * @param {VerifiedDraw & {seen?: Rounds, names: Names}} props
+ */
+function EarlierRounds({ header, seed, participants, order, seen, names }) {
+  const turns = participants.length;
+  const repeats = header.round >= turns;
+  const places = repeats ? draw(seed, header.height, participants, turns - 1) : order.slice(0, -1);
+
+  /** @param {number} round */
+  const sentence = (round) =>
+    html`<${EarlierRound} seen=${seen} round=${round} name=${names[places[round % turns].key]} />`;
+
+  return html`
+    ${places.map((place) => html`
+      <div class="earlier">${sentence(place.round)}<${Places} place=${place} names=${names} /></div>`)}
+    ${repeats && html`
+      <div class="earlier">
+        <p><b>${t("orderRepeats", { round: number(header.round), first: number(header.round % turns) })}</b></p>
+        ${Array.from({ length: header.round - turns }, (_, i) => sentence(turns + i))}
+      </div>`}`;
 }
 
 /** @param {{seen?: Rounds, round: number, name: string}} props */
