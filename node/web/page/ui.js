@@ -2,7 +2,7 @@
 import { computed, h, htm, signal, useEffect, useRef, useState } from "./vendor.js";
 import { findValidator } from "./accounts.js";
 import { blocks, node, staking, status, validators } from "./live.js";
-import { ConnectionError, GENESIS, VerificationError, devName, isKeyed, parseAccount } from "./client.js";
+import { ConnectionError, GENESIS, VerificationError, devName, isKeyed, parseAccount, recordId } from "./client.js";
 import { hasStatus } from "./failover.js";
 import { guestColor, guestName } from "./names.js";
 import { clean, compose, hasText, language, number, short, t } from "./text.js";
@@ -296,7 +296,27 @@ export function download(name, text, type = "application/json") {
   setTimeout(() => URL.revokeObjectURL(url), 1000);
 }
 
-const isRecentGuest = (id) => blocks.value.some((b) => b.guest && b.key === id);
+/** Whether each account is a guest's, as far as the page has asked. */
+const checkedAuthors = signal(/** @type {Record<string, boolean>} */ ({}));
+const pendingAuthors = new Set();
+
+const isKnownGuest = (id) => checkedAuthors.value[id] === true || blocks.value.some((b) => b.guest && b.key === id);
+
+/** Finds out whether a reading is a guest's. If so, its author has won its block. */
+async function checkAuthor(reading) {
+  const { author } = reading;
+  const client = node.value;
+  if (!client || pendingAuthors.has(author)) return;
+
+  pendingAuthors.add(author);
+  try {
+    const { height } = await client.call("record", { id: reading.id ?? recordId(reading) });
+    const block = height ? await client.call("block", { height, items: false }) : undefined;
+    checkedAuthors.value = { ...checkedAuthors.value, [author]: block?.guest === true && block.validator === author };
+  } catch {
+    pendingAuthors.delete(author); // the next view of the record asks again
+  }
+}
 
 /** Is like parseAccount, but also accepts the name of a validator. */
 export function findAccount(text) {
@@ -311,12 +331,12 @@ export function findAccount(text) {
 }
 
 /**
- * Returns the name of the faucet, a validator, a guest who has won lately, or a dev account.
+ * Returns the name of the faucet, a validator, a guest that the page knows, or a dev account.
  * @returns {string | undefined}
  */
 export function accountName(id) {
   if (id === GENESIS) return t("faucet");
-  if (isRecentGuest(id)) return guestName(id);
+  if (isKnownGuest(id)) return guestName(id);
 
   return validatorName(id) ?? devName(id);
 }
@@ -325,10 +345,17 @@ export function accountName(id) {
 export const Account = ({ id }) =>
   id === GENESIS ? t("faucet") : html`<a href="#/account/${encodeURIComponent(id)}">${accountName(id) ?? short(id)}</a>`;
 
-/** Returns the type of a record, or "cancel" for the signed reading of 0 with which a client uses up a nonce. */
+/**
+ * Returns the type of a record, or "cancel" for the signed reading of 0 with which a client uses up a nonce. A guest's
+ * reading can look the same, so it stays a reading until the page knows its author.
+ */
 export function kindOf(r) {
-  const isCancellation = r.type === "reading" && !r.bpm && isKeyed(r.author) && !isRecentGuest(r.author);
-  return isCancellation ? "cancel" : r.type ?? "transfer";
+  const mayCancel = r.type === "reading" && !r.bpm && isKeyed(r.author) && !isKnownGuest(r.author);
+  if (!mayCancel) return r.type ?? "transfer";
+  if (r.author in checkedAuthors.value || accountName(r.author)) return "cancel";
+
+  checkAuthor(r);
+  return r.type;
 }
 
 /** What a record does, in a line. */
