@@ -108,7 +108,7 @@ func TestLanguages(t *testing.T) {
 			t.Errorf("the page uses the text %q, which en.json lacks", m[1])
 		}
 	}
-	family := regexp.MustCompile(`^(op|progress|event|flag|field|type|state|fault|halt|round|nil)\.`) // their keys are composed
+	family := regexp.MustCompile(`^(op|progress|event|flag|field|type|state|fault|halt|excluded|round|nil)\.`) // their keys are composed
 	for _, key := range slices.Sorted(maps.Keys(texts["en"])) {
 		if !family.MatchString(key) && !bytes.Contains(code, []byte(`"`+key+`"`)) {
 			t.Errorf("the page does not use the text %q", key)
@@ -119,10 +119,12 @@ func TestLanguages(t *testing.T) {
 func TestReasonsAreTranslated(t *testing.T) {
 	texts := readTexts(t, "zh")
 	texts["halt.cutOff"] = "the page shows the fault instead"
+	texts["halt.noQuorum"] = "the page shows the stakes instead"
+	texts["excluded.offline"] = "the page has a general text"
 
-	for file, prefix := range map[string]string{"reasons.go": "reason.", "status.go": "halt."} {
+	for file, prefix := range map[string]string{"reasons.go": "reason.", "status.go": "halt.", "quorum.go": "excluded."} {
 		source, err := os.ReadFile("../rpc/message/" + file)
-		codes := regexp.MustCompile(`(?:Error|Halt)Reason = "(\w+)"`).FindAllStringSubmatch(string(source), -1)
+		codes := regexp.MustCompile(`(?:Error|Halt|Exclusion)Reason = "(\w+)"`).FindAllStringSubmatch(string(source), -1)
 		if len(codes) == 0 {
 			t.Fatalf("found no reasons in %s (%v)", file, err)
 		}

@@ -265,7 +265,7 @@ func TestOnlyALostQuorumIsAHalt(t *testing.T) {
 	})
 
 	p.open("http://" + wiped.Addresses().API + "/")
-	if text := p.awaitText(`.*100 of 100 stake online.*`)[0]; strings.Contains(text, "halted") {
+	if text := p.awaitText(`.*80 of 100 stake can vote.*`)[0]; strings.Contains(text, "halted") {
 		t.Errorf("the page reports a halt: %s", text)
 	}
 }

@@ -1,6 +1,6 @@
 // What the page knows of the network. Events are shown once per frame.
 import { batch, computed, signal } from "./vendor.js";
-import { Network, RejectedError, ResetError, isQuorum } from "./client.js";
+import { Network, RejectedError, ResetError } from "./client.js";
 import { messageOf, revertsOf } from "./failover.js";
 import { stored } from "./storage.js";
 import { clean } from "./text.js";
@@ -68,10 +68,7 @@ export const since = (time) => now.value - clockDifference - Date.parse(time);
 export const head = computed(() => blocks.value.at(-1)?.height ?? status.value?.height ?? 0);
 
 /** Whether the node expects no next block. */
-export const isHalted = computed(() => {
-  const s = status.value;
-  return Boolean(s) && (Boolean(s.halt) || !isQuorum({ signed: s.onlineStake, total: s.totalStake }));
-});
+export const isHalted = computed(() => Boolean(status.value?.halt));
 
 /** In milliseconds. Blocks have stopped if the newest is older than this, and than twice the longest recent gap. */
 const minStandstill = 10_000;

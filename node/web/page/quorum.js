@@ -1,8 +1,7 @@
-// Whether enough stake is online for a block.
-import { isQuorum } from "./client.js";
+// Whether enough stake can vote for a block. The node decides who counts, as it does for posnet status.
 import { head, isHalted, staking, stale, status, validators } from "./live.js";
 import { MissingVotes } from "./rounds.js";
-import { number, t } from "./text.js";
+import { hasText, number, t } from "./text.js";
 import { quorumText } from "./timeline.js";
 import { Card, StakeBar, Who, allValidators, byName, html, twoThirds } from "./ui.js";
 
@@ -15,12 +14,12 @@ const isPunished = (v) => v.state === "jailed" || v.state === "banned";
  * Says why a validator does not count towards the quorum. It is empty if it does.
  * @param {KnownValidator} v
  */
-function absenceOf(v) {
-  if (v.online === false) return t("offline");
+export function absenceOf(v) {
+  const exclusion = status.value?.quorum?.excluded?.find((one) => one.name === v.name);
+  if (!exclusion) return "";
 
-  const absence = status.value?.absent?.find((one) => one.name === v.name);
-  if (!absence) return "";
-  return absence.reason === "behind" ? t("staysBehind") : t("sendsNoVotes");
+  const key = `excluded.${exclusion.reason}`;
+  return t(hasText(key) ? key : "offline");
 }
 
 /** @param {KnownValidator} v */
@@ -35,34 +34,35 @@ export function PenaltyTag({ id }) {
   return v && isPunished(v) && html`<span class="tag ${v.state}">${t(`state.${v.state}`)}</span>`;
 }
 
+/** The keys of the texts for the outlooks of a quorum. */
+const outlooks = { spare: "quorumSpare", tight: "quorumTight" };
+
 /** @param {{children?: unknown}} props The children replace the list of validators. */
 export function Quorum({ children }) {
+  const s = status.value;
   if (stale.value) return html`<${Card} title=${t("quorum")}><p>${t("quorumUnknown")}</p><//>`;
+  if (!s?.quorum) {
+    return html`<${Card} title=${t("quorum")}><p>${t("quorumUnseen", { name: s?.name })}</p>${children}<//>`;
+  }
 
   const list = validators.value
     .filter((v) => v.effectiveStake > 0)
     .sort((a, b) => Number(counts(b)) - Number(counts(a)) || b.effectiveStake - a.effectiveStake || byName(a, b));
-  const total = list.reduce((n, v) => n + v.effectiveStake, 0);
-  const online = list.filter(counts);
-  const stake = online.reduce((n, v) => n + v.effectiveStake, 0);
-
-  /** @param {number} n */
-  const isEnough = (n) => isQuorum({ signed: n, total });
-  const proposers = online.filter((v) => v.drawFrom <= head.value + 1);
-  const hasSpare = proposers.length !== 1 && isEnough(stake - Math.max(0, ...online.map((v) => v.effectiveStake)));
-  const outlook = !isEnough(stake) || status.value?.halt ? "quorumLost" : hasSpare ? "quorumSpare" : "quorumTight";
+  const excluded = list.filter((v) => !counts(v));
+  const outlook = s.halt ? "quorumLost" : s.quorum.outlook && outlooks[s.quorum.outlook];
 
   const segments = list.map((v) => ({ key: v.key, name: v.name, weight: v.effectiveStake, off: !counts(v) }));
   const punished = allValidators.value.filter((v) => isPunished(v) && !list.some((x) => x.key === v.key));
 
   // A projector clips the list, so those who need attention come first.
-  const voters = [...list.filter((v) => !counts(v)), ...punished, ...online];
+  const voters = [...excluded, ...punished, ...list.filter(counts)];
   const link = isHalted.value && html`<a href="#/rounds/${head.value + 1}">${t("showVotes")}</a>`;
+  const missing = isHalted.value && html`<${MissingVotes} excluded=${excluded.map((v) => v.name)} />`;
 
   return html`
     <${Card} title=${t("quorum")} action=${link}>
-      <${StakeBar} segments=${segments} mark=${{ at: twoThirds(total), label: t("twoThirds") }} />
-      <p>${quorumText(stake, total)} ${t(outlook)} ${isHalted.value && html`<${MissingVotes} />`}</p>
+      <${StakeBar} segments=${segments} mark=${{ at: twoThirds(s.totalStake), label: t("twoThirds") }} />
+      <p>${quorumText(s)} ${outlook && t(outlook)} ${missing}</p>
       ${children ?? html`
         <ul class="voters">${voters.map((v) => html`<${Voter} key=${v.key} v=${v} />`)}</ul>`}
     <//>`;

@@ -180,26 +180,30 @@ export function RoundsView({ id }) {
 }
 
 /**
- * Says whose messages the height in progress lacks.
+ * Says whose messages the height in progress lacks. It leaves out the validators that only wait for these, too.
  * @param {Rounds} seen
+ * @param {string[]} excluded the names of those that cannot vote
  */
-function describeMissing(seen) {
+function describeMissing(seen, excluded) {
   const round = seen.rounds.at(-1);
   const kind = voteKinds.find((one) => one === seen.step);
 
   if (round && kind) {
-    const { missing } = withoutVote(seen, round, kind);
+    const missing = withoutVote(seen, round, kind).missing.filter((name) => excluded.includes(name));
     const key = kind === "prevote" ? "prevotesMissing" : "precommitsMissing";
     return missing.length > 0 && t(key, { names: nameList(missing) });
   }
 
-  const offline = seen.validators.filter((v) => v.offline).map((v) => v.name);
+  const offline = seen.validators.filter((v) => v.offline && excluded.includes(v.name)).map((v) => v.name);
   return offline.length > 0 && t("offlineNow", { names: nameList(offline) });
 }
 
-/** It polls the node, so it is shown only during a halt. */
-export function MissingVotes() {
+/**
+ * It polls the node, so it is shown only during a halt.
+ * @param {{excluded: string[]}} props
+ */
+export function MissingVotes({ excluded }) {
   const { data } = useRounds();
 
-  return data && html`<b class="bad">${describeMissing(data)}</b>`;
+  return data && html`<b class="bad">${describeMissing(data, excluded)}</b>`;
 }

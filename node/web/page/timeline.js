@@ -1,7 +1,6 @@
 // The events that banners, the feed and the marks on charts show. Penalties come from the chain. Halts and faults leave
 // no trace there, so the page knows only those that it has seen.
 import { computed, signal } from "./vendor.js";
-import { isQuorum } from "./client.js";
 import { describeFault } from "./faults.js";
 import { historyId, node, penalties, since, staking, status } from "./live.js";
 import { clean, duration, hasText, number, t } from "./text.js";
@@ -80,7 +79,8 @@ function testFault(links) {
  * @param {Status} s
  * @returns {Incident[]}
  */
-function disruptionsOf({ height, faults, halt, onlineStake, totalStake }) {
+function disruptionsOf(s) {
+  const { height, faults, halt } = s;
   const common = { height, route: "validators", question: t("whoIsAffected"), isActive: true };
 
   /** @type {(text: string, secondsLeft: number) => Incident} */
@@ -98,8 +98,8 @@ function disruptionsOf({ height, faults, halt, onlineStake, totalStake }) {
   }
   if (halt?.reason === "cutOff") return list; // the chain may continue elsewhere
 
-  if (!isQuorum({ signed: onlineStake, total: totalStake })) {
-    list.unshift({ ...common, kind: "halt", text: t("event.halt"), detail: quorumText(onlineStake, totalStake) });
+  if (halt?.reason === "noQuorum") {
+    list.unshift({ ...common, kind: "halt", text: t("event.halt"), detail: quorumText(s) });
   } else if (halt) {
     const key = `halt.${halt.reason}`;
     list.unshift({ ...common, kind: "halt", text: t("quorumLost"), detail: hasText(key) ? t(key) : "" });
@@ -108,9 +108,25 @@ function disruptionsOf({ height, faults, halt, onlineStake, totalStake }) {
   return list;
 }
 
-/** @type {(stake: number, total: number) => string} */
-export const quorumText = (stake, total) =>
-  t("quorumIs", { stake: number(stake), total: number(total), needed: number(Math.floor(twoThirds(total)) + 1) });
+/**
+ * Says how much stake can vote, and how much is needed.
+ * @param {Status} s
+ */
+export function quorumText({ quorum, totalStake }) {
+  if (!quorum) return "";
+
+  const hasMuteValidator = quorum.excluded?.some(({ reason }) => reason !== "offline");
+  const needed = number(Math.floor(twoThirds(totalStake)) + 1);
+  const figures = { stake: number(quorum.stake), total: number(totalStake), needed };
+
+  return t(hasMuteValidator ? "quorumVotes" : "quorumIs", figures);
+}
+
+/**
+ * A halt stays the same one if its cause changes.
+ * @param {Incident} d
+ */
+const identityOf = (d) => (d.kind === "halt" ? d.kind : d.text);
 
 /** The newest first. */
 const disruptions = signal(/** @type {Incident[]} */ ([]));
@@ -147,14 +163,15 @@ status.subscribe((current) => {
   lastReport = Date.now();
 
   firstStart ||= current.startedAt ?? "";
-  const lasting = disruptionsOf(current).filter((d) => d.kind !== "halt" || !isReconnecting(current));
-  const reported = new Map(lasting.map((d) => [d.text, d]));
+  const wasHalted = disruptions.value.some((d) => d.kind === "halt" && d.isActive);
+  const lasting = disruptionsOf(current).filter((d) => d.kind !== "halt" || wasHalted || !isReconnecting(current));
+  const reported = new Map(lasting.map((d) => [identityOf(d), d]));
 
   const known = disruptions.value.map((old) => {
-    const update = old.isActive && reported.get(old.text);
+    const update = old.isActive && reported.get(identityOf(old));
     if (!update) return { ...old, isActive: false, detail: "" };
 
-    reported.delete(old.text);
+    reported.delete(identityOf(old));
     return { ...update, height: old.height, beganEarlier: old.beganEarlier };
   });
 

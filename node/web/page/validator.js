@@ -5,6 +5,7 @@ import { Delegators } from "./delegators.js";
 import { Feed } from "./feed.js";
 import { Facts, Heading, KeyFigures } from "./layout.js";
 import { blocks, fairness, lastSeen, second, status } from "./live.js";
+import { absenceOf } from "./quorum.js";
 import { clean, number, percent, t } from "./text.js";
 import { Account, Card, Hash, Who, allValidators, html, useNode } from "./ui.js";
 
@@ -20,7 +21,12 @@ export function State({ v }) {
   if (v.maintenance) return t("field.maintenance");
   if (v.online === undefined) return t("state.waiting");
 
-  return v.online ? html`<span class="good">● ${t("online")}</span>` : html`<span class="bad">○ ${t("offline")}</span>`;
+  const absence = absenceOf(v);
+  if (!absence && v.online) return html`<span class="good">● ${t("online")}</span>`;
+
+  // One that counts without a connection is hidden from this node by a fault.
+  const isHidden = !absence && v.effectiveStake > 0 && status.value?.faults;
+  return isHidden ? t("unknown") : html`<span class="bad">○ ${absence || t("offline")}</span>`;
 }
 
 /** @param {{v: KnownValidator}} props */
@@ -30,15 +36,14 @@ export const SlashLink = ({ v }) => html`<a href="#/slash/${v.key}">${t("whySlas
 const known = (value, digits) => (value === undefined ? "–" : number(value, digits));
 
 /**
- * The node forgets the height of a validator that disconnects. The page knows what it has seen, or a block that the
- * validator has won.
+ * The node forgets the height of a validator that disconnects. The page knows only what it has seen.
  * @param {KnownValidator} v
  * @param {number} [reported]
  */
 function heightOf(v, reported) {
   if (v.online !== false && reported) return number(reported);
 
-  const last = lastSeen.get(v.key)?.height ?? blocks.value.findLast((b) => b.key === v.key)?.height;
+  const last = lastSeen.get(v.key)?.height;
   return last ? html`${number(last)} <small>${t("lastKnown")}</small>` : known(v.online ? reported : undefined);
 }
 
