@@ -154,11 +154,15 @@ func (f *verifyFlags) openSources(ctx context.Context, args []string, errs io.Wr
 	if len(args) == 1 {
 		from = args[0]
 	}
-	if _, err := os.Stat(from); err != nil || strings.Contains(from, "://") {
+	info, err := os.Stat(from)
+	if err != nil || strings.Contains(from, "://") {
 		if len(args) == 1 && !strings.Contains(from, ":") {
 			return nil, fmt.Errorf("%q is neither a directory nor HOST:PORT", from)
 		}
 		return f.openNode(ctx, from, errs)
+	}
+	if !info.IsDir() {
+		return nil, fmt.Errorf("%q is a file, not a directory or HOST:PORT: if it is the proof of a record, use posnet proof --check", from)
 	}
 
 	dirs, err := source.FindDataDirs(from)
