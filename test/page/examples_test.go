@@ -37,7 +37,7 @@ func (p *tab) sendExamples() []string {
 			} else {
 				send.click();
 				const response = await find(operation, "pre");
-				if (JSON.parse(response.textContent).error) result.failed.push(op + ": " + response.textContent);
+				if (response.matches(".bad")) result.failed.push(op + ": " + response.textContent);
 			}
 
 			operation.open = false;

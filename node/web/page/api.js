@@ -1,10 +1,12 @@
 // Each operation with a form, its response, and as a program.
 import { useEffect, useRef, useState } from "./vendor.js";
-import { connect } from "./client.js";
+import { postRequest, requestText, streamRequest } from "./apirequest.js";
 import { exampleOf } from "./examples.js";
+import { indentJSON } from "./jsontext.js";
 import { fetchJSON, node } from "./live.js";
+import { httpPrograms, websocketPrograms } from "./programs.js";
 import { t } from "./text.js";
-import { Card, Copy, Pending, html, useNode } from "./ui.js";
+import { Card, CopyButton, Pending, html, useNode } from "./ui.js";
 
 /** Reads the operations from the node's schemas: those of HTTP in their order, then those of the websocket alone. */
 async function loadOperations() {
@@ -26,41 +28,11 @@ async function loadOperations() {
   });
 }
 
-function readArguments(fields, form) {
-  const args = {};
-  for (const { name, type } of fields) {
-    const text = form.elements[name].value.trim();
-    try {
-      if (text) args[name] = type === "string" ? text : JSON.parse(text);
-    } catch (error) {
-      throw new Error(`${name}: ${error.message}`);
-    }
-  }
-
-  return args;
-}
-
-const url = new URL("./", import.meta.url).href;
-
-const programs = {
-  curl: (op, args) => `curl ${url} -d '${JSON.stringify(Object.keys(args).length ? { op, args } : { op }).replaceAll("'", "'\\''")}'`,
-  Go: (op, args) => `c, err := client.Dial(ctx, "${new URL(url).host}", client.Options{})
-if err != nil {
-\treturn err
-}
-defer c.Close()
-var response map[string]any
-err = c.Do(ctx, "${op}", json.RawMessage(\`${JSON.stringify(args).replaceAll("`", "\\u0060")}\`), &response)`,
-  JavaScript: (op, args) => `import { connect } from "${url}client.js";
-const node = await connect();
-console.log(await node.call("${op}", ${JSON.stringify(args)}));`,
-};
-
 export const Api = () => html`
   <div class="heading">
     <h1>API</h1>
     <p class="lead">${t("apiLead")}</p>
-    <p class="lead"><code>${programs.curl("status", {})}</code></p>
+    <p class="lead"><code>${httpPrograms.curl('{"op":"status"}')}</code></p>
     <p class="buttons">
       <a class="button" href="openapi.json">openapi.json</a>
       <a class="button" href="asyncapi.json">asyncapi.json</a>
@@ -110,47 +82,51 @@ function Control({ name, type, required, value }) {
 
 const longest = 20_000; // characters of a response that are shown
 
+/** A proxy or a lost connection gives a text that is not JSON. */
+function responseText(text) {
+  const start = text.slice(0, longest + 1);
+  const shown = text.startsWith('{"') ? indentJSON(start) : start;
+
+  return shown.length > longest ? `${shown.slice(0, longest)}…` : shown;
+}
+
 function Request({ op, fields, needsConnection, example }) {
-  const [args, setArgs] = useState(example);
+  const form = useRef(null);
+  const [formError, setFormError] = useState(null);
   const [response, setResponse] = useState(null);
 
-  const connection = useRef(null); // a promise, so that one that is still opening can be closed
-  const disconnect = () => connection.current?.then((client) => client.close(), () => {});
-  useEffect(() => disconnect, []);
+  const stopReceiving = useRef(() => {});
+  useEffect(() => () => stopReceiving.current(), []);
 
-  const show = (value, failed) => {
-    const text = JSON.stringify(value ?? {}, null, 2);
-    setResponse({ failed, text: text.length > longest ? `${text.slice(0, longest)}…` : text });
-  };
-
-  const reconnect = async () => {
-    disconnect();
-    connection.current = connect();
-    return Object.assign(await connection.current, { onevent: (event) => show(event) });
-  };
-
-  const submit = async (event) => {
-    event.preventDefault();
+  /** Returns the request that the form has at this moment. Otherwise it shows what is wrong, and returns undefined. */
+  const readRequest = () => {
+    setFormError(null);
     try {
-      const next = readArguments(fields, event.currentTarget);
-      const client = needsConnection ? await reconnect() : node.value; // the page's websocket must keep its state
-      show(await client.call(op, next));
+      return form.current.reportValidity() ? requestText(op, fields, new FormData(form.current)) : undefined;
     } catch (error) {
-      show({ status: error.status, error: error.message }, true);
+      setFormError({ failed: true, text: error.message });
     }
   };
 
-  const change = (event) => {
-    try {
-      setArgs(readArguments(fields, event.currentTarget));
-    } catch {
-      // a value is half typed
-    }
+  const submit = (event) => {
+    event.preventDefault();
+    const request = readRequest();
+    if (!request) return;
+
+    const send = needsConnection ? streamRequest : postRequest;
+    stopReceiving.current();
+    stopReceiving.current = send(request, (text, failed) => setResponse({ failed, text: responseText(text) }));
   };
 
+  const readProgram = (write) => {
+    const request = readRequest();
+    return request && write(request);
+  };
+
+  const shown = formError ?? response;
   return html`
     ${needsConnection && html`<p>${t("needsConnection")}</p>`}
-    <form class="fields" onSubmit=${submit} onInput=${change}>
+    <form class="fields" ref=${form} onSubmit=${submit}>
       ${fields.map((a) => html`
         <label key=${a.name} class=${a.type === "string" || a.name === "pool" ? "long" : ""}>
           <code>${a.name}</code><${Control} ...${a} value=${example[a.name]} />
@@ -159,8 +135,8 @@ function Request({ op, fields, needsConnection, example }) {
     </form>
     <p class="copies">
       ${t("copyAs")}
-      ${Object.entries(programs).map(([name, write]) => (name !== "curl" || !needsConnection) && html`
-        <${Copy} key=${name} text=${write(op, args)} label="${t("copyAs")} ${name}">${name}<//>`)}
+      ${Object.entries(needsConnection ? websocketPrograms : httpPrograms).map(([name, write]) => html`
+        <${CopyButton} key=${name} read=${() => readProgram(write)} label="${t("copyAs")} ${name}">${name}<//>`)}
     </p>
-    ${response && html`<pre tabindex="0" class=${response.failed && "bad"} aria-live="polite">${response.text}</pre>`}`;
+    ${shown && html`<pre tabindex="0" class=${shown.failed && "bad"} aria-live="polite">${shown.text}</pre>`}`;
 }

@@ -12,8 +12,8 @@ import { Account, Card, Copy, html, useNode } from "./ui.js";
 const shownAccounts = 10;
 
 /** A forwarded port or an Ingress changes the address, so only the browser knows it. */
-const httpAddress = new URL("./", import.meta.url).href;
-const websocketAddress = `${httpAddress.replace(/^http/, "ws")}ws`;
+export const httpAddress = new URL("./", import.meta.url).href;
+export const websocketAddress = `${httpAddress.replace(/^http/, "ws")}ws`;
 
 /**
  * Loads the first accounts of the genesis with their current balances. Dev accounts come first.

@@ -12,11 +12,11 @@ const ofTopic = () => ({ topics: ["winners"] });
 /** @type {Source} */
 const merge = async ({ params, networkId }, client) => {
   const key = devKey("dev0");
-  if (params.faucet) return { pool: [{ sender: GENESIS, receiver: key.account, amount: 1 }] };
+  if (params.faucet) return { pool: [{ sender: GENESIS, receiver: key.account, amount: 1 }], details: true };
 
   const { balance, pendingNonce } = await client.call("balance", ofAccount());
   const transfer = { sender: key.account, receiver: devKey("dev1").account, amount: 1, nonce: pendingNonce };
-  return balance ? { pool: [signRecord(transfer, key, networkId)] } : "needsTokens";
+  return balance ? { pool: [signRecord(transfer, key, networkId)], details: true } : "needsTokens";
 };
 
 /** @type {Source} */
