@@ -17,7 +17,7 @@ var (
 	// untranslated matches what is the same in all languages.
 	untranslated = regexp.MustCompile(`\{\w+\}|\b(` + strings.Join([]string{
 		`alice|bob|carol|dave|dev\d+|quickstart|classroom|forged|\w+\.test|test|one-way`, // names in the tests
-		`API|HTTP|ID|JSON|CSV|UUID|VRF|WebSocket|curl|Go|JavaScript|English`,
+		`API|HTTP|ID|JSON|CSV|UUID|VRF|WebSocket|curl|POSIX|Go|JavaScript|Node|English`,
 		`[0-9a-f]{4,}|spec\.[\w.]+|\w+\.json|posnet \w+`,
 	}, "|") + `)\b|label:|“[a-z]+”`)
 )
