@@ -47,6 +47,13 @@ function heightOf(v, reported) {
   return last ? html`${number(last)} <small>${t("lastKnown")}</small>` : known(v.online ? reported : undefined);
 }
 
+/**
+ * Rounds down, like posnet status, so that 100% means no missed block.
+ * @param {KnownValidator} v
+ */
+const uptimeOf = ({ effectiveStake, uptime }) =>
+  effectiveStake && uptime?.blocks ? `${Math.floor((100 * uptime.signed) / uptime.blocks)}%` : "–";
+
 /** The yield is per this many blocks. */
 const yieldBlocks = 1000;
 
@@ -88,7 +95,7 @@ export function describe(v, peers) {
     "stake.delegated": known(v.delegatedStake),
     "stake.pending": known(v.pendingStake),
     "stake.rewards": known(v.rewards),
-    "stake.uptime": v.effectiveStake && v.uptime?.blocks ? percent(v.uptime.signed / v.uptime.blocks, 0) : "–",
+    "stake.uptime": uptimeOf(v),
     "stake.slashed": v.slashed ? html`<a class="bad" href="#/slash/${v.key}">${number(v.slashed)}</a>` : "0",
     "field.commissionPercent": `${v.commissionPercent}%`,
   };
