@@ -34,7 +34,9 @@ func TestDoubleClickActsOnce(t *testing.T) {
 	p.awaitText(makeBlocks)
 	p.countActions()
 
+	start := p.locate(makeBlocks)
 	p.doubleClick(makeBlocks, "Records in the pool: 1")
+	p.assert("no button takes the place", fmt.Sprintf(`!document.elementFromPoint(%v, %v).closest("button")`, start.X-40, start.Y))
 	p.singleClick(p.locate(stopBlocks))
 	p.awaitText(makeBlocks)
 
@@ -55,7 +57,9 @@ func TestDoubleClickActsOnce(t *testing.T) {
 	p.doubleClick("Hide empty blocks", "Hide empty blocks")
 	p.await("the box is ticked", `document.querySelector("[type=checkbox]").checked`)
 
-	p.visit("api/status")
+	p.visit("api")
+	p.awaitText("unsubscribe")
+	p.must(`[...document.querySelectorAll("summary")].find((s) => s.textContent.startsWith("status")).click()`, nil)
 	p.doubleClick("Send", "networkId")
 	p.assert("the request was sent once", "actions.submit === 1")
 }

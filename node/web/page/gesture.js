@@ -41,6 +41,7 @@ function filterClick(click) {
 
 /** @param {KeyboardEvent} event */
 function filterKey(event) {
+  // eslint-disable-next-line baseline/use-baseline -- a browser without repeat only lacks this filter
   const isHeldEnter = event.key === "Enter" && event.repeat;
   if (isHeldEnter && !(event.target instanceof HTMLTextAreaElement)) drop(event);
 }

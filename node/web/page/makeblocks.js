@@ -94,6 +94,7 @@ historyId.subscribe(() => (failure.value = ""));
 
 /**
  * The first block moves the button to another card. Its id takes the focus along.
+ * Stop is at the other end of the row, so that an impatient second click does not hit it.
  * @param {{ plan: Plan | null }} props
  */
 export function MakeBlocks({ plan }) {
@@ -102,8 +103,8 @@ export function MakeBlocks({ plan }) {
 
     return html`
       <div class="maker">
-        <button type="button" id="maker" class="button" onClick=${stop}>${t("stopBlocks")}</button>
         <small>${t("blocksMade", { value: made, total: blocksPerClick })}</small>
+        <button type="button" id="maker" class="button" onClick=${stop}>${t("stopBlocks")}</button>
       </div>`;
   }
   if (!plan || isHalted.value) return null;
