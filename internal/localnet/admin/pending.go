@@ -44,13 +44,15 @@ func CountPending(ctx context.Context, urls []string) (records int) {
 }
 
 // DescribeDropped returns the warning that an action, such as "hibernation", empties the pools. A last block can still
-// take some of the records.
+// take some of the records, and their senders may send them again by themselves. So a new payment could pay twice.
 func DescribeDropped(action string, records int) string {
+	const advice = "do not pay again, but continue afterwards in the wallet or client that has paid, or with posnet resolve"
+
 	if records == 1 {
-		return action + " drops 1 pending record: send it again afterwards, unless it has reached a block"
+		return fmt.Sprintf("%s drops 1 pending record: %s", action, advice)
 	}
 
-	return fmt.Sprintf("%s drops %d pending records: send them again afterwards, unless they have reached a block", action, records)
+	return fmt.Sprintf("%s drops %d pending records: %s", action, records, advice)
 }
 
 // DownWarnings returns what Down would drop.
