@@ -55,4 +55,20 @@ func TestPageFollowsRevert(t *testing.T) {
 	network.Mine(4)
 	p.open(page)
 	p.awaitText(`at height 2:.*Height\s+6\s`)
+
+	// The wallet keeps the records from before the checkpoint, and only those.
+	p.visit("wallet")
+	getTokens := func(balance string) {
+		p.click("Get tokens")
+		p.awaitText("Records in the pool: 1")
+		network.Mine(1)
+		p.awaitText(`\s` + balance + ` tokens.*Your records\s+From the faucet\s+1,000\s+✓\s*In the pool\s+✓\s*Final`)
+	}
+	getTokens("1,000")
+	funded := network.Checkpoint()
+	getTokens("2,000")
+
+	network.Revert(funded)
+	p.awaitText(`at height 7:.*\s1,000 tokens.*From the faucet.*✓\s*Final`)
+	p.assert("the later record is gone", `document.querySelectorAll(".sent").length === 1`)
 }

@@ -128,6 +128,7 @@ func (c *stakingClass) earn() {
 	c.holder.awaitText(`\s1,000 tokens.*Earned\s+0\s`)
 	c.holder.open("about:blank")
 
+	c.delegator.singleClick(c.delegator.locate("All"))
 	c.delegator.click("Undelegate")
 	c.delegator.awaitText(`Spendable\s+1,\d\d\d\s+At stake\s+0\s+Earned\s+\+.*Undelegate from carol\s+all.*Final`)
 	c.delegator.open("about:blank")

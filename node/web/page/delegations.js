@@ -1,7 +1,8 @@
 // The part of the wallet that stakes tokens.
+import { useState } from "./vendor.js";
 import { staking, stale, status } from "./live.js";
-import { Awaited, Message } from "./notice.js";
-import { dropError, ensureKey, pay, payments, signing } from "./payments.js";
+import { Awaited, Message, isEpochWaiting } from "./notice.js";
+import { ensureKey, messages, pay, signing } from "./payments.js";
 import { clean, number, t } from "./text.js";
 import { Card, Participant, html } from "./ui.js";
 
@@ -18,8 +19,6 @@ export const Delegations = ({ delegations, head, epochEnd }) => delegations.leng
 export function StakeForm({ balance }) {
   const active = staking.value?.validators.filter((v) => v.state === "active") ?? [];
   const blocks = number(status.value?.params.staking?.unbondingBlocks ?? 0);
-  const [last] = payments.value;
-  const rejection = last?.state === "dropped" && "validator" in last.pending.record && dropError(last.reason);
 
   /** @param {SubmitEvent & { currentTarget: HTMLFormElement }} event */
   const delegate = (event) => {
@@ -27,7 +26,7 @@ export function StakeForm({ balance }) {
     const form = event.currentTarget;
     const amount = Number(form.stake.value);
 
-    pay((network, options) => network.delegate(ensureKey(), form.validator.value, amount, options), form);
+    pay((network, options) => network.delegate(ensureKey(), form.validator.value, amount, options), "stake", form);
   };
 
   return html`
@@ -46,47 +45,65 @@ export function StakeForm({ balance }) {
         <label>
           ${t("amount")}<input name="stake" type="number" inputmode="numeric" min="1" max=${balance} required />
         </label>
-        <button class="button primary" disabled=${stale.value || signing.value || !balance}>${t("doDelegate")}</button>
+        <button class="button primary" disabled=${stale.value || signing.value.stake || !balance}>
+          ${t(signing.value.stake ? "sending" : "doDelegate")}
+        </button>
       </form>
-      <${Message} value=${rejection} />
+      <${Message} value=${messages.value.stake} />
     <//>`;
 }
 
 /** @param {Delegation & { head: number, epochEnd: number }} d */
 function Position(d) {
-  const bonded = d.tokens - d.exiting;
+  const available = d.tokens - d.exiting + d.pending;
+  const isRefused = d.state === "banned" || d.state === "removed";
 
-  /** @type {(label: string, value: string) => unknown} */
-  const row = (label, value) => html`<div><dt>${label}</dt><dd>${value}</dd></div>`;
+  /** @type {(label: string, value: number) => unknown} */
+  const row = (label, value) => value > 0 && html`<div><dt>${label}</dt><dd>${number(value)}</dd></div>`;
   /** @param {number} height */
   const until = (height) => ({ height: number(height), blocks: number(Math.max(0, height - d.head)) });
-
-  /** @param {SubmitEvent & { currentTarget: HTMLFormElement }} event */
-  const undelegate = (event) => {
-    event.preventDefault();
-    const form = event.currentTarget;
-    const amount = form.exit.value ? Number(form.exit.value) : "all";
-
-    pay((network, options) => network.undelegate(ensureKey(), d.validator, amount, options), form);
-  };
+  /** @type {(label: string, undated: string) => string} While an epoch waits for a validator, its end is unknown. */
+  const atEpochEnd = (label, undated) => (isEpochWaiting() ? t(undated) : t(label, until(d.epochEnd)));
 
   return html`
     <div class="position">
       <b><${Participant} id=${d.validator} name=${d.name} /></b>
       ${d.state !== "active" && html` <span class="tag ${d.state}">${t(`state.${d.state}`)}</span>`}
       <dl>
-        ${bonded > 0 && row(t("stake.bonded"), number(bonded))}
-        ${d.pending > 0 && row(t("bondsAt", until(d.epochEnd)), number(d.pending))}
-        ${d.exiting > 0 && row(t("exitsAt", until(d.epochEnd)), number(d.exiting))}
-        ${d.unbonding.map((u) => row(t("returnsAt", until(u.due)), number(u.amount)))}
+        ${row(t("stake.bonded"), d.tokens)}
+        ${row(atEpochEnd("exitsAt", "exitsLater"), d.exiting)}
+        ${row(isRefused ? t("refundsLater") : atEpochEnd("bondsAt", "stake.pending"), d.pending)}
+        ${d.unbonding.map((u) => row(t("returnsAt", until(u.due)), u.amount))}
       </dl>
-      ${bonded > 0 && html`
-        <form class="fields" onSubmit=${undelegate}>
-          <label>
-            ${t("amount")}
-            <input name="exit" type="number" inputmode="numeric" min="1" max=${bonded} placeholder=${t("everything")} />
-          </label>
-          <button class="button" disabled=${stale.value || signing.value}>${t("doUndelegate")}</button>
-        </form>`}
+      ${available > 0 && d.state !== "removed" && html`<${ExitForm} validator=${d.validator} available=${available} />`}
     </div>`;
+}
+
+/** @param {{ validator: string, available: number }} props */
+function ExitForm({ validator, available }) {
+  const [isAll, setAll] = useState(false);
+
+  /** @param {SubmitEvent & { currentTarget: HTMLFormElement }} event */
+  const undelegate = (event) => {
+    event.preventDefault();
+    const form = event.currentTarget;
+    const amount = isAll ? "all" : Number(form.exit.value);
+
+    pay((network, options) => network.undelegate(ensureKey(), validator, amount, options), validator, form);
+  };
+
+  return html`
+    <form class="fields" onSubmit=${undelegate} onReset=${() => setAll(false)}>
+      <label>
+        ${t("amount")}
+        <input name="exit" type="number" inputmode="numeric" min="1" max=${available} required disabled=${isAll} />
+      </label>
+      <label class="filter">
+        <input name="all" type="checkbox" checked=${isAll} onChange=${() => setAll(!isAll)} />${t("chooseAll")}
+      </label>
+      <button class="button" disabled=${stale.value || signing.value[validator]}>
+        ${t(signing.value[validator] ? "sending" : "doUndelegate")}
+      </button>
+    </form>
+    <${Message} value=${messages.value[validator]} />`;
 }

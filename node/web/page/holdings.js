@@ -15,6 +15,7 @@ import { html, sum, useNode } from "./ui.js";
  * @property {number} epochEnd
  * @property {number} atStake all tokens that are pending, bonded or unbonding
  * @property {ChainEvent[]} slashes those that cost the account tokens, the newest first
+ * @property {ChainEvent} [refusal] the refund of a deposit that its validator could not take
  * @property {number} [earned] absent, like lost, if events are missing
  * @property {number} [lost]
  */
@@ -58,6 +59,15 @@ async function loadEvents(client, account, height) {
 }
 
 /**
+ * Returns the newest refund that the account has not asked for, unless the account has delegated again since.
+ * @param {ChainEvent[]} events the newest first
+ */
+function findRefusal(events) {
+  const newest = events.find((e) => e.kind === "deposit" || e.reason === "refused");
+  return newest?.kind === "refund" ? newest : undefined;
+}
+
+/**
  * Rewards have no events. They are what remains after deposits, payouts and losses.
  * @param {Client} client
  * @param {string} account
@@ -73,7 +83,8 @@ async function loadWithStakes(client, account) {
   const { events, isComplete } = await loadEvents(client, account, stakes.head);
   const slashes = events.filter((e) => e.kind === "slash");
   const atStake = sum(stakes.delegations, tokensOf);
-  const known = { ...balance, ...stakes, atStake, slashes };
+  const refusal = findRefusal(events);
+  const known = { ...balance, ...stakes, atStake, slashes, refusal };
   if (!isComplete) return known;
 
   /** @param {EventKind} kind */
@@ -111,7 +122,7 @@ function signed(amount, sign, kind) {
 }
 
 /** @param {Balance & Stakes & {withTotal?: boolean}} props */
-export const HoldingFigures = ({ balance, atStake, earned, lost, slashes, withTotal }) => html`
+export const HoldingFigures = ({ balance, atStake, earned, lost, slashes, refusal, withTotal }) => html`
   <${KeyFigures} list=${[
     withTotal && [t("total"), number(balance + atStake)],
     [t("spendable"), number(balance)],
@@ -120,6 +131,10 @@ export const HoldingFigures = ({ balance, atStake, earned, lost, slashes, withTo
     [t("lost"), signed(lost, "−", "bad")],
   ]} />
   ${earned === undefined && html`<p class="note">${t("historyMissing")}</p>`}
+  ${refusal && html`
+    <p class="note">
+      ${t("refunded", { name: clean(refusal.name), n: number(refusal.amount), height: number(refusal.height) })}
+    </p>`}
   ${slashes.slice(0, shownLosses).map((e) => html`
     <${Banner} kind="ban" ...${reasonOf(e)} text=${t("loss", { n: number(e.loss ?? 0) })}
       detail=${t("lossDetail", { name: clean(e.name), percent: e.percent, height: number(e.height) })} />`)}`;

@@ -44,14 +44,18 @@ export const RetryNotice = () => html`
 /** A signature that just misses a block delays an epoch by one block, which must not make the page flicker. */
 const minEpochDelay = 2;
 
-/** Says for which validators changes of stake wait. */
-export function Awaited() {
+export function isEpochWaiting() {
   const { awaited, epochDelay = 0, validators = [] } = staking.value ?? {};
   const isLasting = epochDelay >= minEpochDelay || validators.some((v) => v.unconfirmed);
 
-  return awaited && isLasting && html`
-    <div role="status" class="notice bad">${t("awaited", { names: awaited.map(clean).join(", ") })}</div>`;
+  return Boolean(awaited) && isLasting;
 }
+
+/** Says for which validators changes of stake wait. */
+export const Awaited = () => isEpochWaiting() && html`
+  <div role="status" class="notice bad">
+    ${t("awaited", { names: staking.value?.awaited?.map(clean).join(", ") })}
+  </div>`;
 
 /**
  * Shows a text or an error.

@@ -3,9 +3,10 @@ import { useEffect, useState } from "./vendor.js";
 import { GENESIS } from "./client.js";
 import { HoldingFigures, useHoldings } from "./holdings.js";
 import { NextBlock } from "./home.js";
+import { tokens } from "./layout.js";
 import { staking, stale, status } from "./live.js";
 import { Message } from "./notice.js";
-import { ensureKey, key, message, pay, payments, signing } from "./payments.js";
+import { ensureKey, key, messages, pay, payments, resume, showMessage, signing } from "./payments.js";
 import { isProjector } from "./projector.js";
 import { Delegations, StakeForm } from "./delegations.js";
 import { clean, number, short, t } from "./text.js";
@@ -40,8 +41,8 @@ export function GetTokens({ view }) {
     if (stays) setClickedAt(Date.now());
     else openWallet();
 
-    await pay((network, options) => network.mint(ensureKey().account, amount, options));
-    if (stays && message.value instanceof Error) openWallet(); // it shows the error
+    await pay((network, options) => network.mint(ensureKey().account, amount, options), "wallet");
+    if (stays && messages.value.wallet instanceof Error) openWallet(); // it shows the error
   };
 
   return status.value?.params.faucet && html`
@@ -64,16 +65,16 @@ function send(event) {
   try {
     receiver = findAccount(form.receiver.value.trim());
   } catch {
-    message.value = t("noAccount");
+    showMessage("send", t(status.value?.params.openAccounts ? "noOpenAccount" : "noAccount"));
     return;
   }
 
   if (data.length > maxDataBytes()) {
-    message.value = t("dataTooLong", { size: number(data.length), limit: number(maxDataBytes()) });
+    showMessage("send", t("dataTooLong", { size: number(data.length), limit: number(maxDataBytes()) }));
   } else if (!amount && !data.length) {
-    message.value = t("nothingToSend");
+    showMessage("send", t("nothingToSend"));
   } else {
-    pay((network, options) => network.transfer(ensureKey(), receiver, amount, { ...options, data }), form);
+    pay((network, options) => network.transfer(ensureKey(), receiver, amount, { ...options, data }), "send", form);
   }
 }
 
@@ -97,9 +98,11 @@ function Transfer({ balance }) {
           ${t("amount")}
           <input name="amount" type="number" inputmode="numeric" min=${least} max=${balance} required=${least > 0} />
         </label>
-        <button class="button primary" disabled=${stale.value || signing.value || balance < least}>${t("send")}</button>
+        <button class="button primary" disabled=${stale.value || signing.value.send || balance < least}>
+          ${t(signing.value.send ? "sending" : "send")}
+        </button>
       </form>
-      <${Message} value=${message.value} />
+      <${Message} value=${messages.value.send} />
     <//>`;
 }
 
@@ -122,9 +125,10 @@ export function Wallet() {
       <p class="facts">
         <a href=${`#/account/${account}`}>${t("yourAccount")}</a><span><${Copy} text=${account} /></span>
       </p>
-      <h1>${data ? t("tokens", { n: number(data.balance + (data.atStake ?? 0)) }) : "…"}</h1>
+      <h1>${data ? tokens(data.balance + (data.atStake ?? 0)) : "…"}</h1>
     </div>
     <${Message} value=${!stale.value && error} />
+    <${Message} value=${messages.value.wallet} />
     ${data?.delegations && html`<${HoldingFigures} ...${data} />`}
     <div class="columns ${isRuleFirst ? "reordered" : ""}">
       <div>
@@ -165,26 +169,33 @@ function Reason({ id, message, fallback }) {
   return explain({ message, reason: code ?? fallback });
 }
 
-/** @param {Omit<Payment, "pending"> & {id: string}} props */
-function State({ id, state, reason }) {
+/** @param {Payment} props */
+function State({ pending, state, reason }) {
   const fallback = state === "dropped" ? "Rejected" : "Waiting";
-  const why = reason && html`<${Reason} id=${id} message=${reason} fallback=${fallback} />`;
+  const why = reason && html`<${Reason} id=${pending.id} message=${reason} fallback=${fallback} />`;
 
   if (state === "dropped") return html`<p class="bad">✕ ${t("dropped")} ${why}</p>`;
   if (state === "committed") return html`<${Progress} state=${state} />`;
   if (state === "unknown" || stale.value) return html`<p>${t("outcomeUnknown")}</p>`;
   if (state === "sending") return html`<p>${t("sending")}</p>`;
+  if (state === "missing") {
+    return html`
+      <p>${t("notInPool")}</p>
+      <p class="buttons">
+        <button type="button" class="button" onClick=${() => resume(pending)}>${t("sendAgain")}</button>
+      </p>`;
+  }
 
   return html`<${Progress} state=${state} /><small>${why}</small>`;
 }
 
 /** @param {Payment} props */
-const Sent = ({ pending: { id, record }, state, reason }) => html`
+const Sent = ({ pending, pending: { id, record }, state, reason }) => html`
   <div class="sent">
     <p>
       <a href=${`#/record/${id}`}>${describe(record)}</a>
       ${"data" in record && record.data && html`<bdi>${clean(multilineText(record.data) ?? record.data)}</bdi>`}
       <b>${"amount" in record ? number(record.amount) : t("everything")}</b>
     </p>
-    <${State} id=${id} state=${state} reason=${reason} />
+    <${State} pending=${pending} state=${state} reason=${reason} />
   </div>`;
