@@ -14,6 +14,7 @@ func ToMessage(r audit.Report, name func(types.PublicKey) string) message.Fairne
 		Significance: audit.Significance, Confidence: audit.Confidence,
 		GoodnessOfFit: message.TestResult(r.Fit), Uniformity: message.TestResult(r.Uniformity), Serial: message.TestResult(r.Serial),
 		Others: statsMessage(r.Others), Participants: []message.ParticipantStats{},
+		GuestsFrom: r.GuestsFrom, GuestsOmittedUntil: r.GuestsOmittedUntil,
 	}
 	for _, t := range r.Participants {
 		row := statsMessage(t)

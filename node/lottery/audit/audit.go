@@ -70,6 +70,7 @@ func (a *Audit) Add(d Draw, round uint32) error {
 	}
 	if a.draws == 0 || !slices.Equal(a.participants, d.Participants()) {
 		a.setParticipants(d.Participants())
+		a.guests.setParticipants(d.Height(), d.Participants())
 	}
 	a.draws++
 	a.last = d.Height()
@@ -109,7 +110,6 @@ func (a *Audit) countOutcome(d Draw, round uint32) {
 // setParticipants assigns rows and computes the shares.
 func (a *Audit) setParticipants(participants []lottery.Participant) {
 	a.participants, a.rowOf, a.shares = participants, a.rowOf[:0], a.shares[:0]
-	a.guests.setParticipants(participants)
 	for _, p := range participants {
 		a.rowOf = append(a.rowOf, a.rowFor(p))
 	}

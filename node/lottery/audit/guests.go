@@ -1,6 +1,7 @@
 package audit
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/posnet/posnet/node/lottery"
@@ -18,16 +19,21 @@ type GuestStats struct {
 	Observed uint64  // heights at which round 0 drew it
 	Won      uint64  // committed blocks that it won
 	Left     bool    // it is not in the newest draw
+
+	lastHeight uint64 // in which it took part
 }
 
 // guestTally counts the draws of guests. Results stay after the guests have left, until a guest enters a draw
-// without guests.
+// without guests, or until new guests need their rows.
 type guestTally struct {
 	rows        []GuestStats // in the order of entry
 	totalWeight uint64       // of the newest draw
+
+	firstHeight  uint64 // that the rows count
+	omittedUntil uint64 // the last height in which the guest of a deleted row took part
 }
 
-func (t *guestTally) setParticipants(participants []lottery.Participant) {
+func (t *guestTally) setParticipants(height uint64, participants []lottery.Participant) {
 	isEmpty := !slices.ContainsFunc(t.rows, func(g GuestStats) bool { return !g.Left })
 	uncounted := map[[32]byte]uint64{} // weights
 
@@ -39,7 +45,8 @@ func (t *guestTally) setParticipants(participants []lottery.Participant) {
 		}
 	}
 	if isEmpty && len(uncounted) > 0 {
-		t.rows = nil
+		t.deleteDeparted(len(t.rows))
+		t.firstHeight = height
 	}
 
 	for i := range t.rows {
@@ -49,8 +56,8 @@ func (t *guestTally) setParticipants(participants []lottery.Participant) {
 			delete(uncounted, g.ID)
 		}
 	}
-	if len(t.rows)+len(uncounted) > maxGuestRows {
-		t.rows = slices.DeleteFunc(t.rows, func(g GuestStats) bool { return g.Left })
+	if surplus := len(t.rows) + len(uncounted) - maxGuestRows; surplus > 0 {
+		t.deleteDeparted(surplus)
 	}
 
 	for _, p := range participants {
@@ -58,6 +65,19 @@ func (t *guestTally) setParticipants(participants []lottery.Participant) {
 			t.rows = append(t.rows, GuestStats{ID: p.ID, Weight: p.Weight})
 		}
 	}
+}
+
+// deleteDeparted deletes up to limit rows of guests that have left. Those that left first go first, so that a client
+// that polls has most likely seen their final counts.
+func (t *guestTally) deleteDeparted(limit int) {
+	departed := slices.DeleteFunc(slices.Clone(t.rows), func(g GuestStats) bool { return !g.Left })
+	slices.SortStableFunc(departed, func(x, y GuestStats) int { return cmp.Compare(x.lastHeight, y.lastHeight) })
+	departed = departed[:min(limit, len(departed))]
+
+	for _, g := range departed {
+		t.omittedUntil = max(t.omittedUntil, g.lastHeight)
+	}
+	t.rows = slices.DeleteFunc(t.rows, func(g GuestStats) bool { return slices.Contains(departed, g) })
 }
 
 // count adds a height whose block is of this round.
@@ -75,6 +95,7 @@ func (t *guestTally) count(d Draw, round uint32) {
 			continue
 		}
 
+		g.lastHeight = d.Height()
 		g.Heights++
 		g.Expected += float64(g.Weight) / float64(t.totalWeight)
 		if g.ID == first {

@@ -56,3 +56,28 @@ func TestGuestTally(t *testing.T) {
 		t.Errorf("a crowd has %d rows, the first %+v", len(rows), rows[0])
 	}
 }
+
+func TestReportNamesTheOmittedHeights(t *testing.T) {
+	a := New()
+	check := func(when string, rows int, from, omittedUntil uint64) {
+		t.Helper()
+
+		r := a.Report()
+		if len(r.Guests) != rows || r.GuestsFrom != from || r.GuestsOmittedUntil != omittedUntil {
+			t.Errorf("%s: %d rows from height %d, omitted until %d; want %d, %d and %d",
+				when, len(r.Guests), r.GuestsFrom, r.GuestsOmittedUntil, rows, from, omittedUntil)
+		}
+	}
+
+	addGuestDraws(t, a, 2, 0, 0)
+	addGuestDraws(t, a, 3, 1, 1)
+	addGuestDraws(t, a, 4, 0, 0)
+	check("after a guest has left", 1, 3, 0)
+
+	addGuestDraws(t, a, 1, 2, 3)
+	check("after guests have entered the empty draw", 3, 10, 5)
+
+	addGuestDraws(t, a, 1, 2, 2)
+	addGuestDraws(t, a, 1, 5, maxGuestRows-2)
+	check("after a crowd has needed one more row", maxGuestRows, 10, 10)
+}

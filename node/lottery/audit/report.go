@@ -58,6 +58,10 @@ type Report struct {
 	Fair bool
 	// Guests are those since the draw last had no guests, at most 200, in the order of their entry.
 	Guests []GuestStats
+	// GuestsFrom is the first height that Guests counts. It is 0 until a guest has entered.
+	GuestsFrom uint64
+	// GuestsOmittedUntil is the last height with a guest that has since been deleted from Guests. It is 0 if none was.
+	GuestsOmittedUntil uint64
 }
 
 // Report evaluates the draws so far. It takes about a millisecond for a hundred validators.
@@ -70,6 +74,9 @@ func (a *Audit) Report() Report {
 		Others:         a.rows[pooledRow].stats(),
 		Guests:         slices.Clone(a.guests.rows),
 		LifetimePValue: min(1, 1/a.martingale.capital(a.rows)),
+
+		GuestsFrom:         a.guests.firstHeight,
+		GuestsOmittedUntil: a.guests.omittedUntil,
 	}
 	for i := range a.rows[1:] {
 		r.Participants = append(r.Participants, a.rows[i+1].stats())

@@ -282,6 +282,10 @@ export interface Fairness {
   others: ParticipantStats;
   /** Guests are counted since the draw last had none; at most 200. */
   guests?: GuestStats[];
+  /** GuestsFrom is the first height that Guests counts. It is absent until a guest has entered. */
+  guestsFrom?: number;
+  /** GuestsOmittedUntil is the last height with a guest that has since been deleted from Guests. It is absent if none was. */
+  guestsOmittedUntil?: number;
 }
 
 /** FaultEffect counts the validator's own messages that a misbehavior has affected since it started. */
