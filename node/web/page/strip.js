@@ -43,7 +43,8 @@ function moveFocus({ key, target }) {
 }
 
 /**
- * The newest block is at the right. The strip holds still under the pointer and while it has the focus.
+ * The newest block is at the right. The strip holds still under the pointer and while it has the focus. A pointer must
+ * move for that: the strip can also appear under one that rests, when a notice closes.
  * @param {{mine?: string}} props
  */
 export function Strip({ mine }) {
@@ -62,7 +63,8 @@ export function Strip({ mine }) {
   };
 
   return html`
-    <div class="strip" onPointerEnter=${hold} onPointerLeave=${release} onfocusin=${hold} onfocusout=${release}>
+    <div class="strip" onPointerMove=${hold} onPointerDown=${hold} onPointerLeave=${release}
+      onfocusin=${hold} onfocusout=${release}>
       <ol class=${!held && rate.value < 2 ? `slide-${last % 2}` : ""} onKeyDown=${moveFocus}>
         ${list.map((b) => html`
           <li key=${b.height} class=${b.height === last ? "newest" : ""}>
