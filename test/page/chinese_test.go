@@ -19,7 +19,7 @@ var (
 		`alice|bob|carol|dave|dev\d+|quickstart|classroom|forged|\w+\.test|test|one-way`, // names in the tests
 		`API|HTTP|ID|JSON|CSV|UUID|VRF|WebSocket|curl|POSIX|Go|JavaScript|Node|English`,
 		`[0-9a-f]{4,}|spec\.[\w.]+|\w+\.json|posnet \w+`,
-	}, "|") + `)\b|label:|“[a-z]+”`)
+	}, "|") + `)\b|--[a-z]+|label:|“[a-z]+”`)
 )
 
 func englishWords(text string) []string {

@@ -93,7 +93,7 @@ func TestSurplusGuestIsRefused(t *testing.T) {
 	})
 	p.must(`
 		const { connect } = await import("./client.js");
-		await (await connect()).call("leave", { token: JSON.parse(sessionStorage["posnet/guest"]).token });
+		await (await connect()).call("leave", { token: JSON.parse(localStorage["posnet/guest/"])[0].lease.token });
 
 		// This renews the lease, unless the page has just done so.
 		if (!document.querySelector("[name=balance]")) document.querySelector("main form").requestSubmit();`, nil)

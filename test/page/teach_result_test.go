@@ -1,10 +1,8 @@
 package page_test
 
 import (
-	"encoding/csv"
 	"errors"
 	"regexp"
-	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/client"
@@ -96,20 +94,9 @@ func (c *class) checkClosed(url string) error {
 
 func (c *class) saveResult() {
 	c.says("**Save CSV**")
-	c.projector.must(`URL.createObjectURL = (blob) => {
-		window.saved = blob;
-		return "";
-	};
-	HTMLAnchorElement.prototype.click = function () {
-		if (!this.download) HTMLElement.prototype.click.call(this);
-	};`, nil)
-	c.projector.click("Save CSV")
-
-	var text string
-	c.projector.must(`return saved.text()`, &text)
-	rows, err := csv.NewReader(strings.NewReader(text)).ReadAll()
-	if err != nil || len(rows) != 1+classSize {
-		c.t.Fatalf("the file is %q (%v)", text, err)
+	rows := c.projector.savedResult()
+	if len(rows) != 1+classSize {
+		c.t.Fatalf("the file is %q", rows)
 	}
 
 	for _, row := range rows[1:] {
@@ -132,14 +119,34 @@ func TestTallyOutlastsTheNode(t *testing.T) {
 		const guest = (session, heights) => ({ session, balance: 10, heights, won: heights / 10 });
 		const pupils = (heights) => ["a", "b", "c"].map((name) => guest(name, heights));
 
-		let result = addReport(tally.value, { from: 1, draws: 600, guests: pupils(600) });
-		result = addReport(result, { from: 1, draws: 100, guests: pupils(100) });
-		for (let i = 1; i <= 500; i++) result = addReport(result, { from: 1, draws: 600 + i, guests: [guest(i, 1)] });
+		let result = addReport(tally.value, { from: 1, draws: 600, guests: pupils(600) }).next;
+		result = addReport(result, { from: 1, draws: 100, guests: pupils(100) }).next;
+		for (let i = 1; i <= 500; i++) result = addReport(result, { from: 1, draws: 600 + i, guests: [guest(i, 1)] }).next;
 
 		return [result.guests.length, ...result.guests.slice(0, 3).map((g) => g.session + g.won)].join();`, &got)
 
 	if want := "200,a60,b60,c60"; got != want {
 		t.Errorf("the number of guests and the first wins are %s, want %s", got, want)
+	}
+}
+
+// A node that has pruned blocks counts from a later one after a restart.
+func TestTallyEndsAtPrunedDraws(t *testing.T) {
+	t.Parallel()
+
+	p := newTab(t)
+	p.open(serveModules(t) + "/vendor.js") // any page of the origin
+
+	var got string
+	p.must(`
+		const { addReport, tally } = await import("/tally.js");
+		const add = (old, from, session) => addReport(old, { from, draws: 200, guests: [{ session, heights: 9, won: 1 }] }).next;
+		const old = add(tally.value, 1, "a");
+
+		return [add(old, 50, "a"), add(old, 202, "b"), add(old, 201, "b")].map((result) => result.height).join();`, &got)
+
+	if want := "200,200,400"; got != want {
+		t.Errorf("after a recounted guest, unseen blocks and no gap, the last heights are %s, want %s", got, want)
 	}
 }
 
@@ -156,8 +163,9 @@ func TestShortVisitsDoNotStopTheTally(t *testing.T) {
 
 		let result = tally.value;
 		const report = (draws, ...groups) => {
-			result = addReport(result, { from: 1, draws, guests: groups.flat() });
-			return result.isKept;
+			const { next, hasClassLeft } = addReport(result, { from: 1, draws, guests: groups.flat() });
+			result = next;
+			return hasClassLeft;
 		};
 
 		report(100, group("abcd", 100));

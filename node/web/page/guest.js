@@ -1,9 +1,10 @@
-// The guest of this tab. It has a lease at the node, so it outlasts reloads and a locked screen.
-import { effect, signal } from "./vendor.js";
-import { RejectedError, connect } from "./client.js";
+// The guest that all tabs of this browser share.
+// It has a lease at the node, so it outlasts reloads and a locked screen.
+import { computed, effect, signal } from "./vendor.js";
+import { ConnectionError, RejectedError, connect } from "./client.js";
 import { hasStatus } from "./failover.js";
 import { node, status, validators } from "./live.js";
-import { stored } from "./storage.js";
+import { storedPerNetwork } from "./pernetwork.js";
 import { number, t } from "./text.js";
 
 /** @typedef {{ session: string, token: string, balance: number, bpm: number, leaving?: boolean }} Lease */
@@ -11,11 +12,21 @@ import { number, t } from "./text.js";
 // In milliseconds. A full network evicts guests that were idle for a minute.
 const renewInterval = 15_000;
 
-export const guest = stored("sessionStorage", "guest", /** @type {Lease | null} */ (null));
+const saved = storedPerNetwork("guest", { lease: /** @type {Lease | null} */ (null), balance: 10 });
+const confirmedToken = signal("");
+
+export const guest = computed(() => saved.value.lease);
+/** The balance of the last entry. A student who enters again stays in the same group. */
+export const lastBalance = computed(() => saved.value.balance);
 /** Whether the node has confirmed the lease over the current connection. */
-export const confirmed = signal(false);
+export const confirmed = computed(() => confirmedToken.value === guest.value?.token);
 export const entering = signal(false);
 export const guestMessage = signal(/** @type {unknown} */ (""));
+
+/** @param {Lease | null} lease */
+function setGuest(lease) {
+  saved.value = { lease, balance: lease?.balance ?? lastBalance.value };
+}
 
 /** Names the validator with the most guests: only it can make room if one device holds many places there. */
 function drawIsFull() {
@@ -35,6 +46,7 @@ function drawIsFull() {
  * @param {unknown} error
  */
 function refusalOf(error) {
+  if (error instanceof ConnectionError) return t("cannotEnter");
   if (hasStatus(error, 403)) return t("drawClosed");
   return hasStatus(error, 429) ? drawIsFull() : error;
 }
@@ -50,8 +62,9 @@ export async function enter(balance, bpm) {
   let client;
   try {
     client = await connect(); // of its own: waiting for a place would block the other requests of the page
-    guest.value = /** @type {Lease} */ (await client.call("join", { balance, bpm, lease: true }));
-    confirmed.value = true;
+    const lease = /** @type {Lease} */ (await client.call("join", { balance, bpm, lease: true }));
+    confirmedToken.value = lease.token;
+    setGuest(lease);
   } catch (error) {
     guestMessage.value = refusalOf(error);
   } finally {
@@ -65,7 +78,7 @@ export async function enter(balance, bpm) {
  * @param {{ bpm: number } | { leaving: true }} wish
  */
 export function change(wish) {
-  guest.value &&= { ...guest.value, ...wish };
+  if (guest.value) setGuest({ ...guest.value, ...wish });
   return renew();
 }
 
@@ -91,17 +104,45 @@ async function renew() {
   limitedToken = failure?.status === 429 ? token : "";
   if (limitedToken && !wasLimited) return renew();
 
-  confirmed.value = !failure;
+  confirmedToken.value = failure ? "" : token;
   guestMessage.value = failure;
 
   if (failure ? failure.status === 404 : leaving) {
-    guest.value = null;
-    guestMessage.value = leaving ? t("sessionEnded") : wasLimited ? drawIsFull() : t("leaseEnded");
+    setGuest(null);
+    if (wasLimited && !leaving) guestMessage.value = drawIsFull();
   }
 }
 
+/**
+ * Follows a change of the guest, whichever tab has made it.
+ *
+ * Two tabs can enter at the same time, and a page without TLS has no locks. The lease that is stored last counts, and
+ * the other one leaves the draw.
+ * @param {Lease | null} old
+ * @param {Lease | null} lease
+ */
+function followGuest(old, lease) {
+  if (old?.token === lease?.token) return;
+
+  if (!lease) {
+    guestMessage.value = t(old?.leaving ? "sessionEnded" : "leaseEnded");
+    return;
+  }
+
+  guestMessage.value = "";
+  if (old) node.value?.call("leave", { token: old.token }).catch(() => {}); // it has ended, or expires without renewals
+  if (!confirmed.value) renew();
+}
+
+/** @type {Lease | null} */
+let followed = null;
+guest.subscribe((lease) => {
+  followGuest(followed, lease);
+  followed = lease;
+});
+
 setInterval(renew, renewInterval);
 effect(() => {
-  confirmed.value = false;
+  confirmedToken.value = "";
   if (node.value) queueMicrotask(renew); // outside of the effect, which depends on the connection only
 });

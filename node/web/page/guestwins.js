@@ -1,8 +1,8 @@
 // The blocks that guests have won, against their balances.
 import { Bar } from "./bar.js";
-import { blocks } from "./live.js";
+import { blocks, validators } from "./live.js";
 import { guestColor, guestName } from "./names.js";
-import { longestStaying, tally, toggleCounting } from "./tally.js";
+import { beginResult, longestStaying, tally, toggleCounting } from "./tally.js";
 import { number, t } from "./text.js";
 import { Card, download, html, sum } from "./ui.js";
 
@@ -59,11 +59,14 @@ function Ratio({ rich, poor }) {
     </div>`;
 }
 
-/** Names come from the page's own list, and all other cells are numbers, so no cell can be a formula. */
+/** Names come from the page's own list, and all other cells are numbers or hex digits, so no cell can be a formula. */
 function downloadResult() {
-  const head = ["guest", "balance", "draws", "won", "expected"].map((key) => t(key));
-  const rows = tally.value.guests.map((g) => [
+  const { guests, from = 1, height } = tally.value;
+  const head = ["guest", "balance", "draws", "won", "expected", "guestKey", "firstBlock", "lastBlock"]
+    .map((key) => t(key));
+  const rows = guests.map((g) => [
     `"${guestName(g.session)}"`, ...[g.balance, g.heights, g.won].map(Number), g.expected.toFixed(2),
+    g.session.replace(/[^\da-f]/g, ""), Number(from), Number(height),
   ]);
 
   const byteOrderMark = "\uFEFF"; // without it, Excel garbles Chinese
@@ -72,22 +75,36 @@ function downloadResult() {
 
 /** @param {{guest: GuestStats}} props */
 function Tile({ guest: { session, left, won } }) {
-  const { isKept } = tally.value;
-  const hasJustWon = !isKept && session === blocks.value.at(-1)?.key;
+  const isCounting = !tally.value.isKept && !tally.value.hasEnded;
+  const hasJustWon = isCounting && session === blocks.value.at(-1)?.key;
 
   return html`
-    <li class=${left && !isKept ? "left" : guestColor(session)} aria-current=${hasJustWon}>
+    <li class=${left && isCounting ? "left" : guestColor(session)} aria-current=${hasJustWon}>
       ${guestName(session)} <b title=${t("yourWins")}>${t("wonTimes", { n: number(won) })}</b>
     </li>`;
 }
 
+/** Says which blocks count. */
+function Extent() {
+  const { isKept, hasEnded, from, height } = tally.value;
+  const start = from > 1 && t("resultFrom", { height: number(from) });
+  if (!isKept && !hasEnded) return html`${t("guestWinsLead")} ${start}`;
+
+  return html`<b>${t(isKept ? "resultKept" : "resultEnded", { height: number(height) })}</b> ${start}`;
+}
+
+/** Explains why guests were drawn but got no block. */
+function skippedText() {
+  const offline = validators.value.filter((v) => v.guests > 0 && !v.online).map((v) => v.name);
+  return offline.length ? t("guestsOffline", { names: offline.join(t("comma")) }) : t("guestsSkipped");
+}
+
 export function ClassResult() {
-  const { guests, isKept, height } = tally.value;
+  const { guests, isKept, hasEnded } = tally.value;
   if (!guests.length) return null;
 
-  const allGroups = groupsOf(guests);
-  const shown = namedGuests(allGroups);
-  const groups = allGroups.filter((group) => group.members.some((g) => shown.includes(g)));
+  const groups = groupsOf(guests);
+  const shown = namedGuests(groups);
   const scale = 1.05 * Math.max(1, ...groups.map((g) => Math.max(g.won, g.expected)));
   const skipped = guests.some((g) => !g.left && g.observed - g.won > 2); // a guest that leaves can miss two blocks
 
@@ -95,15 +112,17 @@ export function ClassResult() {
   const rowsOf = (members) => Math.ceil(members.length / largeNames.columns);
   const hasRoom = sum(groups, (group) => 1 + rowsOf(group.members)) <= largeNames.rows;
 
-  const lead = isKept ? html`<b>${t("resultKept", { height: number(height) })}</b>` : t("guestWinsLead");
+  const showsEnd = hasEnded && !isKept;
   const actions = html`
     <div class="actions">
-      <button class="button" onClick=${toggleCounting}>${t(isKept ? "continueCount" : "keepResult")}</button>
+      <button class="button" disabled=${showsEnd} onClick=${toggleCounting}>
+        ${t(isKept ? "continueCount" : "keepResult")}
+      </button>
       <button class="button" onClick=${downloadResult}>${t("downloadCsv")}</button>
     </div>`;
 
   return html`
-    <${Card} title=${t("guestWins")} lead=${lead} action=${actions} kind="growing">
+    <${Card} title=${t("guestWins")} lead=${html`<${Extent} />`} action=${actions} kind="growing">
       ${groups.length > 1 && html`<${Ratio} rich=${groups[0]} poor=${groups[1]} />`}
       <div class=${hasRoom ? "groups roomy" : "groups"} tabindex="0" role="group" aria-label=${t("guestWins")}>
         ${groups.map(({ balance, members, won, expected }) => html`
@@ -119,6 +138,8 @@ export function ClassResult() {
           </ul>`)}
       </div>
       ${guests.length > shown.length && html`<p>${t("moreGuests", { n: number(guests.length - shown.length) })}</p>`}
-      ${skipped && html`<p>${t("guestsSkipped")}</p>`}
+      ${skipped && html`<p>${skippedText()}</p>`}
+      ${showsEnd && html`
+        <div class="actions"><button class="button" onClick=${beginResult}>${t("beginResult")}</button></div>`}
     <//>`;
 }

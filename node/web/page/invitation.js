@@ -48,7 +48,7 @@ export function Invitation({ invitation: { data, link, chooseNext }, optional, a
         ${data.links.length > 1 && html`
           <button type="button" class="button" onClick=${chooseNext}>${t("otherAddress")}</button>`}
         ${!link && html`<p>${t(data.loopbackOnly ? "loopbackOnly" : "noAddress")}</p>`}
-        ${data.loopbackOnly && html`<code>posnet up --host 0.0.0.0</code>`}
+        ${data.loopbackOnly && html`<code>--host 0.0.0.0</code>`}
       <//>
     </div>`;
 }

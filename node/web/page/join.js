@@ -1,5 +1,5 @@
 // The view Join: guests take part in the draw from a phone.
-import { change, confirmed, enter, entering, guest, guestMessage } from "./guest.js";
+import { change, confirmed, enter, entering, guest, guestMessage, lastBalance } from "./guest.js";
 import { blocks, fairness, head, second, stale, status } from "./live.js";
 import { guestColor, guestName } from "./names.js";
 import { Message } from "./notice.js";
@@ -36,13 +36,14 @@ export function Join() {
   if (!params?.guests) return heading;
 
   const most = params.maxGuestBalance;
+  const balance = Math.min(lastBalance.value, most);
 
   return html`
     ${own ? html`<${Chances} own=${own} />` : heading}
     <${Card}>
       <form class="fields" onSubmit=${submit}>
-        ${!own && html`<${Field} name="balance" min="1" max=${most} defaultValue=${Math.min(10, most)} />`}
-        <${Field} name="bpm" min="0" max="1000000" defaultValue=${own?.bpm ?? 72} />
+        ${!own && html`<${Field} name="balance" min="1" max=${most} defaultValue=${balance} />`}
+        <${Field} key=${`bpm ${own?.bpm}`} name="bpm" min="0" max="1000000" defaultValue=${own?.bpm ?? 72} />
         <button class="button primary" disabled=${entering.value || stale.value}>
           ${t(entering.value ? "entering" : own ? "changeBpm" : "enterDraw")}
         </button>

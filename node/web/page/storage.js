@@ -23,6 +23,9 @@ export function stored(area, name, initial) {
   addEventListener("storage", (event) => {
     if (event.key === key) state.value = read();
   });
+  addEventListener("pageshow", (event) => {
+    if (event.persisted) state.value = read(); // a page in the browser's cache gets no events
+  });
 
   return {
     get value() {

@@ -1,18 +1,22 @@
 // The result of a class. A node forgets the guests of a draw when the next one begins, so the browser stores them.
-import { computed } from "./vendor.js";
-import { fairness, historyId, historyOf, status } from "./live.js";
-import { stored } from "./storage.js";
+//
+// The tally counts all draws, also while the user looks at a kept result, which is a copy of it. If the node has
+// forgotten draws that the page has not seen, the tally ends: a sum with a gap would look complete.
+import { batch, computed } from "./vendor.js";
+import { fairness } from "./live.js";
+import { storedPerNetwork } from "./pernetwork.js";
 import { sum } from "./ui.js";
 
 /** @import { Fairness, GuestStats } from "./client.js" */
 
 /**
  * @typedef {object} Tally
- * @property {string} network see historyOf
+ * @property {number} from the first height that counts
  * @property {number} height of the last draw that counts
  * @property {GuestStats[]} guests in the order of their entry
  * @property {number} peak the most guests that were in the draw together
- * @property {boolean} isKept whether counting has stopped
+ * @property {number} auditFrom the first height of the node's audit
+ * @property {boolean} hasEnded whether draws after the last one are lost
  */
 
 /** Anyone can enter under new names. This is as many as a node counts, and takes 40 kB of storage. */
@@ -23,10 +27,14 @@ const minClass = { guests: 4, wins: 50 };
 const minDepartedShare = 1 / 3;
 
 /** @type {Tally} */
-const empty = { network: "", height: 0, guests: [], peak: 0, isKept: false };
-const saved = stored("localStorage", `tally${location.pathname}`, empty);
+const empty = { from: 1, height: 0, guests: [], peak: 0, auditFrom: 1, hasEnded: false };
 
-export const tally = computed(() => (saved.value.network === historyId.value ? saved.value : empty));
+// They are stored separately, so that a tab that counts cannot undo a click in another tab.
+const counted = storedPerNetwork("count", empty);
+const kept = storedPerNetwork("tally", { ...empty, isKept: false });
+
+/** The result that the page shows. */
+export const tally = computed(() => (kept.value.isKept ? kept.value : { ...counted.value, isKept: false }));
 
 /**
  * Returns the guests that took part in the most draws, in their order. Many short visits cannot displace a class.
@@ -46,43 +54,83 @@ function departedShare(guests) {
   return sum(guests, (g) => (g.left ? g.heights : 0)) / sum(guests, (g) => g.heights);
 }
 
+/** @param {GuestStats} guest */
+const idOf = ({ session, balance }) => `${session}/${balance}`;
+
 /**
- * Adds the report of a node. Counting stops when half of a class has left, because the rest would win all blocks.
+ * Reports whether a report lacks draws that a tally needs to continue. The node has then deleted a guest or pruned a
+ * block that the tally has not seen, or it counts a known guest from a later block, after pruning and a restart.
  * @param {Tally} old
+ * @param {Fairness} report
+ */
+function hasGap(old, { from, guests = [], guestsOmittedUntil = 0 }) {
+  const known = new Set(old.guests.map(idOf));
+  const isRecounted = from > old.auditFrom && guests.some((g) => known.has(idOf(g)));
+
+  return guestsOmittedUntil > old.height || from > old.height + 1 || isRecounted;
+}
+
+/**
+ * Returns a tally that begins where the counts of a report do.
  * @param {Fairness} report
  * @returns {Tally}
  */
-export function addReport(old, { from, draws, guests }) {
-  const height = from + draws - 1; // it is lower while a restarted node repeats its count
-  if (old.isKept || !guests || height <= old.height) return old;
+const beginTally = ({ from, guestsFrom = from, guestsOmittedUntil }) =>
+  ({ ...empty, from: guestsOmittedUntil ? guestsFrom : from });
 
-  const present = guests.filter((g) => !g.left).length;
-  const wins = sum(old.guests, (g) => g.won);
-  const isClass = old.peak >= minClass.guests && wins >= minClass.wins;
+/**
+ * Adds the report of a node. The result should be kept when half of a class has left, because the rest would win
+ * all blocks.
+ * @param {Tally} old
+ * @param {Fairness} report
+ * @returns {{ next: Tally, hasClassLeft?: boolean }}
+ */
+export function addReport(old, report) {
+  const { from, draws, guests } = report;
+  const height = from + draws - 1; // it is lower while a restarted node repeats its count
+  if (old.hasEnded || !guests || height <= old.height) return { next: old };
+
+  const hasBegun = old.guests.length > 0;
+  if (hasBegun && hasGap(old, report)) return { next: { ...old, hasEnded: true } };
 
   const reports = [...old.guests.map((g) => ({ ...g, left: true })), ...guests];
-  const newest = new Map(reports.map((g) => [`${g.session}/${g.balance}`, g]));
-  const all = [...newest.values()];
+  const all = [...new Map(reports.map((g) => [idOf(g), g])).values()];
 
-  const hasClassLeft = 2 * present <= old.peak && departedShare(all) >= minDepartedShare;
-  if (isClass && hasClassLeft) return { ...old, isKept: true };
+  const present = guests.filter((g) => !g.left).length;
+  const isClass = old.peak >= minClass.guests && sum(all, (g) => g.won) >= minClass.wins;
+  const hasClassLeft = isClass && 2 * present <= old.peak && departedShare(all) >= minDepartedShare;
 
-  return {
-    ...old,
+  const next = {
+    ...(hasBegun ? old : beginTally(report)),
     height,
     guests: longestStaying(all, maxGuests),
-    peak: isClass ? Math.max(old.peak, present) : present,
+    peak: isClass && !hasClassLeft ? Math.max(old.peak, present) : present,
+    auditFrom: from,
   };
+  return { next, hasClassLeft };
 }
 
-/** Stops the count, or continues it with the guests that are in the draw now. */
+function keepResult() {
+  kept.value = { ...counted.value, isKept: true };
+}
+
+/** Keeps the result, or shows the running count again. */
 export function toggleCounting() {
-  saved.value = { ...tally.value, isKept: !tally.value.isKept, peak: 0 };
+  if (kept.value.isKept) kept.value = { ...empty, isKept: false };
+  else keepResult();
+}
+
+/** Replaces a tally that has ended with the draws that the node still has. */
+export function beginResult() {
+  counted.value = fairness.value ? addReport(empty, fairness.value).next : empty;
 }
 
 fairness.subscribe((report) => {
-  if (!report || !status.value) return;
+  if (!report) return;
 
-  const next = addReport(tally.value, report);
-  if (next !== tally.value) saved.value = { ...next, network: historyOf(status.value) };
+  const { next, hasClassLeft } = addReport(counted.value, report);
+  batch(() => {
+    if (next !== counted.value) counted.value = next;
+    if (hasClassLeft && !kept.value.isKept) keepResult();
+  });
 });
