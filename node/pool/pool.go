@@ -186,3 +186,16 @@ func (p *Pool) NextNonce(key types.PublicKey, next uint64) uint64 {
 	}
 	return next
 }
+
+// QueuedOf returns the number of records of a signer that wait for a lower nonce.
+func (p *Pool) QueuedOf(key types.PublicKey) int {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	s := p.signers[key]
+	if s == nil {
+		return 0
+	}
+	ready := s.pendingNonce - s.accountNonce
+	return s.count - int(ready)
+}

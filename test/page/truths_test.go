@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/types"
@@ -171,6 +173,29 @@ func TestUnseenValidatorHasNoHeight(t *testing.T) {
 	p.open(url + "#/validators")
 	p.awaitText(`(○ offline.*){3}`)
 	p.assertNoText("last known")
+}
+
+func TestAccountCountsRecordsBehindAGap(t *testing.T) {
+	t.Parallel()
+
+	p, n := openSample(t, "dev")
+	api := n.Nodes[0].Dial()
+	status, err := api.Status(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	dev := client.NewAccount(topology.DevKey(0), status.NetworkID, 1)
+	for range 3 {
+		if err := api.Merge(t.Context(), dev.Sign(&types.Record{Type: types.Reading, Sender: dev.Address()})); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	p.visit("pool")
+	p.awaitText(`Behind a nonce gap\s+3\s`)
+	p.visit("account/dev0")
+	p.awaitText(`Records in the pool\s+3\s+Behind a nonce gap\s+3\s`)
 }
 
 // A cancellation is a reading of 0, too. The guest's block is older than those that the page keeps.

@@ -43,6 +43,7 @@ func (r *Reader) Balance(_ context.Context, account types.Account) (message.Bala
 	b := message.Balance{Account: account, Balance: a.Balance, Nonce: a.Nonce, PendingNonce: a.Nonce, Head: view.Head().Height}
 	if key, ok := account.Key(); ok {
 		b.PendingNonce = r.nextNonce(key)
+		b.Queued = r.config.Pool.QueuedOf(key)
 	}
 	return b, nil
 }

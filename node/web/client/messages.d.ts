@@ -66,6 +66,8 @@ export interface Balance {
   pendingNonce: number;
   /** height of the newest block */
   head: number;
+  /** Queued is the number of its records in the pool that wait for a lower nonce. PendingNonce does not count them. */
+  queued?: number;
 }
 
 /** Block is a committed block. */

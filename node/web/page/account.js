@@ -20,7 +20,7 @@ export function AccountView({ id, view }) {
   const { data, error } = useHoldings(() => findAccount(id));
   if (!data) return html`<${Heading} title=${t(view)} /><${Pending} error=${error} />`;
 
-  const { account, nonce, pendingNonce, delegations } = data;
+  const { account, nonce, pendingNonce, queued = 0, delegations } = data;
   const keyed = isKeyed(account);
   const known = isLabel(id) ? clean(id) : accountName(account);
   const name = view === "guest" ? guestName(account) : known ?? short(account);
@@ -35,7 +35,8 @@ export function AccountView({ id, view }) {
     <${Card} title=${t("details")}>
       <${Facts} list=${[
         keyed && [t("nextNonce"), number(nonce)],
-        keyed && [t("pendingNonce"), number(pendingNonce - nonce)],
+        keyed && [t("pendingNonce"), number(pendingNonce - nonce + queued)],
+        queued > 0 && [t("poolQueued"), number(queued)],
         [t("asOf"), data.head ? blockLink(data.head) : t("genesis")],
       ]} />
     <//>`;
@@ -72,7 +73,7 @@ function Positions(data) {
   const rows = data.delegations.map((d) => [
     html`<${Participant} id=${d.validator} name=${d.name} />`,
     html`<span class=${stateTones[d.state]}>${t(`state.${d.state}`)}</span>`,
-    number(d.tokens - d.exiting),
+    number(d.tokens),
     due(d.pending, data.epochEnd),
     due(d.exiting, data.epochEnd),
     d.unbonding.length ? html`<div>${d.unbonding.map((u) => due(u.amount, u.due))}</div>` : null,
