@@ -24,6 +24,7 @@ func TestAdviceActsOnTheShownNetwork(t *testing.T) {
 			l.commands = nil // the page has the commands of this test
 			if commands.init != "" {
 				l.run(commands.init)
+				l.edit("posnet.yaml", "pool.size >= 3", "manual")
 			}
 			l.run(commands.up + freePorts)
 			shown := l.awaitStatus("the node responds", func(s message.Status) bool { return s.Voting }).NetworkID

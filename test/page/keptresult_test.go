@@ -354,3 +354,19 @@ func TestRestingPointerDoesNotPauseTheStrip(t *testing.T) {
 	p.call("Input.dispatchMouseEvent", map[string]any{"type": "mouseMoved", "x": at.X + 5, "y": at.Y}, nil)
 	p.await("a pointer that moves pauses the strip", `document.querySelector(".paused")`)
 }
+
+func TestStoredResultOfOneNetworkOpens(t *testing.T) {
+	t.Parallel()
+
+	p, d := newTab(t), startGuestDraw(t)
+	p.open(d.url())
+	p.awaitText("Height")
+
+	// Version 0.8 stored this.
+	p.must(fmt.Sprintf(`
+		const guests = [{ session: "ab".repeat(32), balance: 100, heights: 9, expected: 6, observed: 7, won: 7 }];
+		localStorage["posnet/tally/"] = JSON.stringify({ network: "%s", height: 9, guests, peak: 0, isKept: true });`,
+		d.status().NetworkID), nil)
+	p.reload()
+	p.awaitText(`Kept at block 9\..*Balance 100\s+7 won`)
+}
