@@ -34,7 +34,7 @@ export function PenaltyTag({ id }) {
   return v && isPunished(v) && html`<span class="tag ${v.state}">${t(`state.${v.state}`)}</span>`;
 }
 
-/** The keys of the texts for the outlooks of a quorum. */
+/** @type {Record<string, string>} The keys of the texts for the outlooks of a quorum. */
 const outlooks = { spare: "quorumSpare", tight: "quorumTight" };
 
 /** @param {{children?: unknown}} props The children replace the list of validators. */
