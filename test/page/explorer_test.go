@@ -277,8 +277,8 @@ func TestListsArePaged(t *testing.T) {
 	p.awaitText(`\n40\t.*\n16\t.*Block time\s+1.00 s on average.*30.8 on average over the last 39 blocks`)
 	p.click("Older")
 	p.awaitText(`Draw\s+15\t.*\n1\t`)
-	p.assertNoText("Older")
 	p.click("Newer")
+	p.awaitText(`Draw\s+40\t`)
 	p.must(`document.querySelector("[type=checkbox]").click()`, nil)
 	p.awaitText(`Draw\s+3\t.*1,200.*\n2\t.*\n1\t`)
 

@@ -47,7 +47,7 @@ func TestFocusSurvivesControlsThatVanish(t *testing.T) {
 	p.open(x.url + "#/blocks")
 
 	p.activate("Older")
-	p.await("the last page has loaded", `!document.body.innerText.includes("Older")`)
+	p.await("the last page has loaded", `document.querySelector(".pager button:last-child").disabled`)
 	p.assertFocus("the last page of blocks", ".card, .card *")
 
 	p.visit("block/3")
@@ -71,12 +71,12 @@ func TestFocusSurvivesControlsThatVanish(t *testing.T) {
 
 	// A reader who has left a control must not be taken back to its place.
 	p.visit("blocks")
-	p.awaitText("Older")
-	p.must(`const older = document.querySelector(".buttons button");
+	p.awaitText(`Draw\s+40\t`)
+	p.must(`const older = document.querySelector(".pager button:last-child");
 		older.focus();
 		older.blur();
 		await new Promise((done) => setTimeout(done));
 		older.click();`, nil)
-	p.awaitText("Newer")
+	p.awaitText(`Draw\s+15\t`)
 	p.assertFocus("leaving a button", "body")
 }

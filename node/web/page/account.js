@@ -1,16 +1,14 @@
 // One account: its balance, delegations and history.
-import { useState } from "./vendor.js";
 import { isLabel } from "./accounts.js";
 import { isKeyed } from "./client.js";
+import { History } from "./history.js";
 import { HoldingFigures, useHoldings } from "./holdings.js";
-import { CursorPager, Facts, Heading, KeyFigures, blockLink, pageSize, tokens } from "./layout.js";
-import { fairness, second, status } from "./live.js";
+import { Facts, Heading, KeyFigures, blockLink, tokens } from "./layout.js";
+import { fairness } from "./live.js";
 import { guestName } from "./names.js";
 import { Awaited } from "./notice.js";
-import { RecordTable } from "./records.js";
-import { indexGap } from "./search.js";
 import { clean, number, short, t } from "./text.js";
-import { Card, Hash, Participant, Pending, Table, accountName, findAccount, html, useNode } from "./ui.js";
+import { Card, Hash, Participant, Pending, Table, accountName, findAccount, html } from "./ui.js";
 
 /** @import { Delegation } from "./client.js" */
 /** @import { Holdings } from "./holdings.js" */
@@ -84,24 +82,5 @@ function Positions(data) {
     <${Card} title=${t("stake.delegations")}>
       <${Awaited} />
       <${Table} layout="stacked" head=${labels.map((key) => t(key))} rows=${rows} />
-    <//>`;
-}
-
-/** @param {{account: string}} props */
-export function History({ account }) {
-  const [cursors, setCursors] = useState(/** @type {string[]} */ ([]));
-  const cursor = cursors.at(-1);
-  const args = { account, cursor, limit: pageSize };
-  const { data, error } = useNode((client) => client.call("history", args), cursor ?? second.value);
-
-  const doubt = status.value?.ready === false ? t("searchBehind") : data && !data.next && indexGap(data.index);
-  const hasResult = data && (data.records.length > 0 || !doubt); // with a doubt, "no records" could be wrong
-
-  return html`
-    <${Card} title=${t("history")} lead=${t("historyLead")}>
-      ${!data && html`<${Pending} error=${error} />`}
-      ${hasResult && html`<${RecordTable} list=${data.records} account=${account} />`}
-      ${doubt && html`<p>${doubt}</p>`}
-      <${CursorPager} cursors=${cursors} next=${data?.next} onChange=${setCursors} />
     <//>`;
 }

@@ -17,6 +17,7 @@ import { Block } from "./block.js";
 import { Blocks } from "./blocks.js";
 import { ChangeBlock } from "./change.js";
 import { Draw } from "./draw.js";
+import { splitFragment } from "./pager.js";
 import { Pool } from "./pool.js";
 import { RecordView } from "./record.js";
 import { RoundsView } from "./rounds.js";
@@ -28,7 +29,7 @@ import { Validators } from "./validators.js";
 /** The blocks that the page keeps, for tests and the console of the browser. */
 export const knownBlocks = blocks;
 
-// A route is #/VIEW/ID/PAGE.
+// A route is #/VIEW/ID/PAGE. pager.js reads the query that can follow.
 const views = {
   "": Home, blocks: Blocks, draw: Draw, block: Block, record: RecordView, account: AccountView, guest: AccountView,
   pool: Pool, validators: Validators, validator: ValidatorView, slash: Slash, jail: Jail, search: Search,
@@ -42,12 +43,22 @@ const tabOf = {
   validator: "validators", slash: "validators", jail: "validators", events: "validators",
 };
 
+const viewsOfAHeight = ["block", "draw", "change"];
+const viewsOfAValidator = ["validator", "slash", "jail"];
+const viewsWithId = [...viewsOfAHeight, ...viewsOfAValidator, "record", "account", "guest"];
+
+const readPart = (text) => lowerHex(decodeURIComponent(text).replace(/^0x(?=[\da-f]{64}$)/i, ""));
+
 function readPath() {
   try {
-    const parts = location.hash.replace(/^#\/?/, "").split("/").map(decodeURIComponent).map(lowerHex);
-    const [view, id] = parts;
-    const needsHeight = ["block", "draw", "change"].includes(view) || (view === "rounds" && id);
+    const parts = splitFragment()[0].replace(/^#\/?/, "").split("/").map(readPart);
+    const [view, id, page] = parts;
+    if (viewsWithId.includes(view) && !id) return ["search"];
+
+    const needsHeight = viewsOfAHeight.includes(view) || (view === "rounds" && id);
     if (needsHeight && !/^\d+$/.test(id)) return ["search", id]; // a hash, for example
+    if (viewsOfAValidator.includes(view)) return [view, id.toLowerCase(), page];
+    if (view === "pool") return [view, "", id];
 
     return Object.hasOwn(views, view) ? parts : [""];
   } catch {
@@ -59,10 +70,15 @@ const path = signal(readPath());
 addEventListener("hashchange", () => {
   const [view, id] = path.value;
   path.value = readPath();
-  if (view === path.value[0] && id === path.value[1]) return; // another page of the same list
+
+  // A list keeps its height, because a shorter page would scroll its controls away from the pointer.
+  const main = document.querySelector("main");
+  const isSameList = view === path.value[0] && id === path.value[1];
+  main.style.minHeight = isSameList ? `${main.offsetHeight}px` : "";
+  if (isSameList) return;
 
   scrollTo(0, 0);
-  document.querySelector("main")?.focus({ preventScroll: true });
+  main.focus({ preventScroll: true });
 });
 
 /** Moves the focus. The fragment stays, which names the view. */
@@ -71,7 +87,7 @@ function skip(event) {
   document.querySelector("main").focus();
 }
 
-function Navigation({ view }) {
+function Navigation({ view, fragment }) {
   const current = tabOf[view] ?? view;
   const other = Object.keys(languages).find((l) => l !== language);
   return html`
@@ -83,7 +99,7 @@ function Navigation({ view }) {
           <a key=${name} href=${`#/${name}`} aria-current=${name === current ? "page" : undefined}>${t(label)}</a>`)}
       </nav>
       <${SearchBox} />
-      <a class="language" lang=${other} hreflang=${other} href=${`?lang=${other}${location.hash}`}>${languages[other]}</a>
+      <a class="language" lang=${other} hreflang=${other} href=${`?lang=${other}${fragment}`}>${languages[other]}</a>
       <${GetTokens} view=${view} />
     </header>`;
 }
@@ -91,7 +107,7 @@ function Navigation({ view }) {
 function Page() {
   const [view, id, page] = path.value;
   return html`
-    <${Navigation} view=${view} />
+    <${Navigation} view=${view} fragment=${location.hash} />
     <${Banners} view=${view} />
     <${RetryNotice} />
     <main id="main" tabindex="-1">

@@ -10,7 +10,7 @@ import { Card, Hash, Participant, Pending, StakeBar, Table, Verdict, html, twoTh
 /** @typedef {Awaited<ReturnType<Client["verifyBlock"]>>} VerifiedBlock */
 
 /** With staking, each block begins with a signers record, which counts leave out. */
-const firstCounted = () => (status.value?.params.staking ? 1 : 0);
+export const firstCounted = () => (status.value?.params.staking ? 1 : 0);
 
 /**
  * Returns the round and the number of records, for a heading.
@@ -92,16 +92,28 @@ function Signers({ set, stake, skippedSets }) {
     <//>`;
 }
 
+/**
+ * Returns a page of the counted records of a block.
+ * @param {Client} client
+ * @param {number} height
+ * @param {number} offset
+ */
+export async function loadRecords(client, height, offset) {
+  const args = { height, ids: true, times: true, offset: offset + firstCounted(), limit: pageSize };
+  const { items = [] } = await client.call("block", args);
+
+  return { offset, items };
+}
+
 /** @param {{height: number, total: number, page?: string}} props */
 function Records({ height, total, page }) {
   const offset = offsetOf(page, total);
-  const args = { height, ids: true, offset: offset + firstCounted(), limit: pageSize };
-  const { data, error } = useNode(async (client) => (total && (await client.call("block", args)).items) || [], offset);
+  const { data, error } = useNode((client) => loadRecords(client, height, offset), offset);
   if (!data) return html`<${Pending} error=${error} />`;
 
   return html`
     <${Card} title=${t("records")}>
-      <${Pager} route="block/${height}" offset=${offset} total=${total} />
-      <${RecordTable} list=${data.map((record) => ({ record }))} />
+      <${Pager} route="block/${height}" offset=${data.offset} total=${total} />
+      <${RecordTable} list=${data.items.map((record) => ({ record }))} />
     <//>`;
 }

@@ -3,7 +3,8 @@ import { computed, useState } from "./vendor.js";
 import {
   VerificationError, certifiedStake, headerHash, isQuorum, pathRoot, recordId, recordSignBytes, verifySignature,
 } from "./client.js";
-import { Heading, Neighbors, Pager, blockLink, offsetOf, pageSize } from "./layout.js";
+import { firstCounted, loadRecords } from "./block.js";
+import { Heading, Neighbors, Pager, blockLink, offsetOf } from "./layout.js";
 import { head } from "./live.js";
 import { number, short, t } from "./text.js";
 import { Card, Pending, Summary, Verdict, html, kindOf, useNode } from "./ui.js";
@@ -33,10 +34,11 @@ export function ChangeBlock({ id, page }) {
   const height = Number(id);
   const { data, error } = useNode(async (client) => {
     const { header, set } = await client.verifyBlock(height);
-    const offset = offsetOf(page, header.records);
-    const { items = [] } = await client.call("block", { height, ids: true, times: true, offset, limit: pageSize });
+    const total = header.records - firstCounted();
+    const { offset, items } = await loadRecords(client, height, offsetOf(page, total));
+    const records = items.filter(isEditable);
 
-    return { set, offset, total: header.records, records: items.filter(isEditable) };
+    return { set, offset, total, records, numbers: records.map((record) => offset + items.indexOf(record) + 1) };
   }, page);
 
   return html`
@@ -66,8 +68,8 @@ async function loadOriginal(client, record, height) {
   return { proof, link: next?.header.prev };
 }
 
-/** @param {{height: number, records: BlockRecord[], set: Proof["validators"]}} props */
-function Editor({ height, records, set }) {
+/** @param {{height: number, records: BlockRecord[], numbers: number[], set: Proof["validators"]}} props */
+function Editor({ height, records, numbers, set }) {
   const [index, setIndex] = useState(0);
   const [typed, setTyped] = useState(/** @type {string | null} */ (null));
   const record = records[index];
@@ -94,7 +96,7 @@ function Editor({ height, records, set }) {
       <div class="fields editor">
         ${records.length > 1 && html`
           <label>${t("record")}<select name="record" onChange=${choose}>${records.map((r, i) => html`
-            <option value=${i}>${i + 1}. ${t(`type.${kindOf(r)}`)}</option>`)}
+            <option value=${i}>${number(numbers[i])}. ${t(`type.${kindOf(r)}`)}</option>`)}
           </select></label>`}
         <p><${Summary} record=${record} /></p>
         <label>

@@ -26,6 +26,16 @@ export const Heading = ({ title, lead, facts, children }) => html`
   </div>`;
 
 /**
+ * A link to a neighboring page. Without one it keeps its room, so that no other link moves under the pointer.
+ * @param {string} sign
+ * @param {string} label
+ * @param {string | false} route
+ */
+const step = (sign, label, route) => route
+  ? html`<a href="#/${route}" aria-label=${label}>${sign}</a>`
+  : html`<span role="link" aria-disabled="true" aria-label=${label}>${sign}</span>`;
+
+/**
  * Links to the same view of the previous and the next block.
  * @param {{view: string, height: number}} props
  */
@@ -34,8 +44,8 @@ export function Neighbors({ view, height }) {
 
   return html`
     <span class="steps">
-      ${height > oldest && html`<a href="#/${view}/${height - 1}" aria-label=${t("previous")}>←</a>`}
-      ${height < head.value && html`<a href="#/${view}/${height + 1}" aria-label=${t("next")}>→</a>`}
+      ${step("←", t("previous"), height > oldest && `${view}/${height - 1}`)}
+      ${step("→", t("next"), height < head.value && `${view}/${height + 1}`)}
     </span>`;
 }
 
@@ -47,43 +57,21 @@ export function Neighbors({ view, height }) {
 export const offsetOf = (page, total) =>
   pageSize * Math.max(0, Math.min(parseInt(page ?? "") || 1, Math.ceil(total / pageSize)) - 1);
 
-/** @param {{route: string, offset: number, total: number}} props */
+/** @param {{route: string, offset: number, total: number}} props offset is that of the rows that are shown. */
 export function Pager({ route, offset, total }) {
   const page = offset / pageSize + 1;
   const last = Math.ceil(total / pageSize);
   const range = `${number(offset + 1)}–${number(Math.min(total, offset + pageSize))}`;
 
   /** @type {(to: number, sign: string) => unknown} */
-  const link = (to, sign) => html`<a href="#/${route}/${to}" aria-label=${t("pageNumber", { n: to })}>${sign}</a>`;
+  const link = (to, sign) => step(sign, t("pageNumber", { n: to }), to !== page && `${route}/${to}`);
 
   return last > 1 && html`
-    <p class="facts pager">
+    <p class="facts">
       <span>${t("of", { value: range, total: number(total) })}</span>
       <span class="steps">
-        ${page > 1 && [link(1, "«"), link(page - 1, "‹")]}
-        ${page < last && [link(page + 1, "›"), link(last, "»")]}
+        ${link(1, "«")}${link(Math.max(page - 1, 1), "‹")}${link(Math.min(page + 1, last), "›")}${link(last, "»")}
       </span>
-    </p>`;
-}
-
-/**
- * Pages a list that begins with its newest row.
- * @template Cursor
- * @param {{cursors: Cursor[], next?: Cursor, onChange: (cursors: Cursor[]) => void}} props
- *   cursors has one entry for each page after the first, up to the current one.
- */
-export function CursorPager({ cursors, next, onChange }) {
-  /** @type {(label: string, to: Cursor[]) => unknown} */
-  const button = (label, to) => html`<button class="button" onClick=${() => onChange(to)}>${t(label)}</button>`;
-
-  // Until a page has loaded, next is still its own cursor.
-  const earlier = cursors.filter((cursor) => cursor !== next);
-
-  return html`
-    <p class="buttons">
-      ${cursors.length > 1 && button("newest", [])}
-      ${cursors.length > 0 && button("newer", cursors.slice(0, -1))}
-      ${!!next && button("older", [...earlier, next])}
     </p>`;
 }
 

@@ -5,13 +5,13 @@ import { RecordTable } from "./records.js";
 import { clean, number, t } from "./text.js";
 import { Card, Pending, html, useNode } from "./ui.js";
 
-/** @param {{id?: string}} props id is the page. */
-export function Pool({ id }) {
+/** @param {{page?: string}} props */
+export function Pool({ page }) {
   const { data, error } = useNode(async (client) => {
     const status = await client.call("status");
-    const offset = offsetOf(id, status.poolSize + status.poolQueued);
+    const offset = offsetOf(page, status.poolSize + status.poolQueued);
     return { status, offset, ...(await client.call("pool", { offset, limit: pageSize, ids: true })) };
-  }, second.value);
+  }, page, second.value);
   if (!data) return html`<${Heading} title=${t("pool")} /><${Pending} error=${error} />`;
 
   const { status, offset, pool, more = 0 } = data;

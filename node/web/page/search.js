@@ -1,7 +1,7 @@
 // The search box, and the view of its result.
 import { useEffect } from "./vendor.js";
 import { isLabel } from "./accounts.js";
-import { RejectedError, isAccount, isKeyed, parseAccount } from "./client.js";
+import { GENESIS, RejectedError, isAccount, isKeyed, parseAccount } from "./client.js";
 import { isFetching } from "./failover.js";
 import { Heading } from "./layout.js";
 import { blocks, node } from "./live.js";
@@ -40,8 +40,27 @@ export function SearchBox() {
  */
 const normalize = (text) => text.normalize("NFKC").toLowerCase().replace(/[\s,#]|^0x/g, "");
 
-/** @param {string} text */
-const heightOf = (text) => (/^\d{1,15}$/.test(text) ? Number(text) : 0);
+/**
+ * Accepts "3", and "Block 3" in both languages. It returns 0 for other texts.
+ * @param {string} text
+ */
+const heightOf = (text) => Number(text.match(/^(?:block|区块)?(\d{1,15})$/)?.[1] ?? 0);
+
+/** A hash as commands shorten it, or as the page does. normalize has turned "…" into three dots. */
+const shortened = /^([\da-f]{8,63})(?:\.{3})?$|^([\da-f]{6})\.{3}([\da-f]{4})$/;
+
+/** Nodes index only whole hashes. So, like `posnet block`, the page compares a shortened one with the newest blocks. */
+const comparedBlocks = 1000;
+
+/**
+ * Reports whether a text is a shortened form of a hash or a key.
+ * @param {string} text
+ * @param {string} whole
+ */
+function abbreviates(text, whole) {
+  const match = text.match(shortened);
+  return !!match && whole.startsWith(match[1] ?? match[2]) && whole.endsWith(match[3] ?? "");
+}
 
 /**
  * Ignores "not found". Any other error does not show that there is nothing.
@@ -53,7 +72,7 @@ function ignoreMissing(error) {
 }
 
 /**
- * Finds validators and guests by name or key, and dev accounts by name.
+ * Finds validators and guests by name or key, and dev accounts and the faucet by name.
  * @param {Client} client
  * @param {string} text
  * @returns {Promise<Match[]>}
@@ -67,8 +86,19 @@ async function findNames(client, text) {
     ...[...new Set(guests)].map((id) => ({ view: "guest", id, name: guestName(id) })),
   ];
   if (/^dev[1-9]?\d$/.test(text)) known.push({ view: "account", id: parseAccount(text), name: text });
+  if (["faucet", normalize(t("faucet"))].includes(text)) known.push({ view: "account", id: GENESIS, name: text });
 
-  return known.filter(({ id, name }) => id === text || normalize(name) === text);
+  return known.filter(({ id, name }) => id === text || normalize(name) === text || abbreviates(text, id));
+}
+
+/**
+ * @param {Client} client
+ * @param {string} text
+ * @returns {Promise<Match[]>}
+ */
+async function findShortenedBlocks(client, text) {
+  const { winners } = await client.call("winners", { limit: comparedBlocks });
+  return winners.filter((b) => abbreviates(text, b.hash)).map((b) => ({ view: "block", id: b.height }));
 }
 
 /**
@@ -100,6 +130,7 @@ function doubtOf(status, text) {
 
   if (!ready) return t("searchBehind");
   if (height && height < oldest) return blockGap(status);
+  if (!height && shortened.test(text)) return t("searchShortened", { n: number(comparedBlocks) });
   return isAccount(text) ? indexGap(index) : "";
 }
 
@@ -129,6 +160,7 @@ async function search(client, text) {
   const isBlock = height && height <= status.height && (height >= status.oldest || isFetching(status, height));
   if (isBlock) matches.push({ view: "block", id: height });
   if (!matches.length && isAccount(text)) matches.push(...(await findId(client, text)));
+  if (!matches.length && shortened.test(text)) matches.push(...(await findShortenedBlocks(client, text)));
 
   return { matches, status };
 }

@@ -38,6 +38,9 @@ export function useNode(load, ...inputs) {
   const requests = useRef(0);
   const client = node.value;
 
+  // What the node lacks can come with a new block. The status reports those once per second.
+  const awaitedHead = hasStatus(state.error, 404) && status.value.height;
+
   useEffect(() => {
     if (!client) return;
 
@@ -48,7 +51,7 @@ export function useNode(load, ...inputs) {
       return old.request < request ? { ...kept, ...result, request } : old;
     });
     load(client).then((data) => set({ data }), (error) => error instanceof ConnectionError || set({ error }));
-  }, [client, attempt, ...inputs]);
+  }, [client, attempt, awaitedHead, ...inputs]);
 
   useEffect(() => {
     if (!isWorthRetrying(state.error)) return;

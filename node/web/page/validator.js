@@ -1,8 +1,8 @@
 // One validator: its stake, its performance and its newest blocks.
-import { History } from "./account.js";
 import { BlockTable } from "./blocks.js";
 import { Delegators } from "./delegators.js";
 import { Feed } from "./feed.js";
+import { History } from "./history.js";
 import { Facts, Heading, KeyFigures } from "./layout.js";
 import { blocks, fairness, lastSeen, second, status } from "./live.js";
 import { absenceOf } from "./quorum.js";
