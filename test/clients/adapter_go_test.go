@@ -55,8 +55,11 @@ func startGo(*testing.T) adapter {
 			}
 			return []result{{State: committed, ID: record.ID.String()}}
 		}
+		if r.Calls != nil {
+			return callsInGo(t.Context(), network, r.Calls)
+		}
 		if r.Op != "open" {
-			return concurrently(r, func() result { return goResult(sendInGo(t.Context(), network, r)) })
+			return concurrently(r, func() result { return goResult(sendInGo(t.Context(), network, r, client.SendOptions{})) })
 		}
 
 		next = nil
@@ -152,8 +155,37 @@ func defaultURLs(env map[string]string) []string {
 	return client.DefaultURLs()
 }
 
-func sendInGo(ctx context.Context, network *client.Network, r request) (client.Outcome, error) {
-	var o client.SendOptions
+func callsInGo(ctx context.Context, network *client.Network, calls []request) []result {
+	results := make([]result, len(calls))
+	callbacks := 0                           // those of one key take turns
+	cancelAt := map[int]context.CancelFunc{} // by the number of a callback
+
+	var wg sync.WaitGroup
+	for i, r := range calls {
+		wg.Go(func() {
+			ctx, cancel := context.WithCancel(ctx)
+			defer cancel()
+
+			onPending := func(client.Pending) error {
+				if r.CancelAfter > 0 {
+					cancelAt[callbacks+r.CancelAfter] = cancel
+				}
+
+				callbacks++
+				if due := cancelAt[callbacks]; due != nil {
+					due()
+				}
+				return nil
+			}
+			results[i] = goResult(sendInGo(ctx, network, r, client.SendOptions{OnPending: onPending}))
+		})
+	}
+	wg.Wait()
+
+	return results
+}
+
+func sendInGo(ctx context.Context, network *client.Network, r request, o client.SendOptions) (client.Outcome, error) {
 	if key, err := client.DevKey(r.Key); err == nil { // a mint has none
 		o.Key = &key
 	}

@@ -74,6 +74,10 @@ type request struct {
 
 	// Copies is the number of further equal calls, which run concurrently.
 	Copies int `json:"copies"`
+	// Calls are transfers that run concurrently, in place of the request itself. The results have their order.
+	Calls []request `json:"calls,omitempty"`
+	// CancelAfter, in one of Calls, cancels it in the callback for a pending record: 1 is its own, 2 the next of any call.
+	CancelAfter int `json:"cancelAfter,omitempty"`
 	// FrozenAt, in seconds since 1970, is the time of a fake clock during the call.
 	FrozenAt *int64 `json:"frozenAt,omitempty"`
 }

@@ -53,6 +53,16 @@ var situations = []struct {
 	{name: "overdraft at once", run: concurrentOverdraft},
 	{name: "payment before a loop has connected", run: paymentAfterLoopBegan, except: oneCall},
 
+	{name: "concurrent: refused records", run: refusedAmongOthers, except: oneCall},
+	{name: "concurrent: refused records without waiting", run: refusedAmongPooled, except: oneCall},
+	{name: "concurrent: another program takes a nonce", run: rivalAmongOthers, except: oneCall},
+	{name: "concurrent: canceled calls", run: canceledAmongOthers, except: differences{
+		python: "a call cannot be canceled", command: "each command is a new client",
+	}},
+	{name: "concurrent: lost response", run: lostResponseAmongOthers, except: oneCall},
+	{name: "concurrent: lost request", run: lostRequestAmongOthers, except: oneCall},
+	{name: "concurrent: revert", run: revertAmongOthers, except: oneCall},
+
 	{name: "revert under a client", run: revertUnderClient, except: oneCall},
 	{name: "revert during a payment", run: revertDuringPayment},
 	{name: "revert with queued payments", run: revertWithQueue, except: oneCall},

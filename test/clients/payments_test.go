@@ -8,10 +8,16 @@ import (
 	"github.com/posnet/posnet/internal/testkits/inprocess"
 )
 
-// losingGateway closes the connection instead of confirming a record, once after each call of loseNext.
+// losingGateway starts the gateway of newLosingGateway.
 func losingGateway(f *fixture) (address string, loseNext func()) {
+	g, loseNext := newLosingGateway(f)
+	return g.start(f.T, f.address()), loseNext
+}
+
+// newLosingGateway returns a gateway that closes the connection instead of confirming a record, once after each call of loseNext.
+func newLosingGateway(f *fixture) (g *gateway, loseNext func()) {
 	var isArmed atomic.Bool
-	g := &gateway{edit: func(response []byte) []byte {
+	g = &gateway{edit: func(response []byte) []byte {
 		if isAcceptance(response) && isArmed.Swap(false) {
 			return nil
 		}
@@ -23,7 +29,7 @@ func losingGateway(f *fixture) (address string, loseNext func()) {
 			f.Error("the gateway has lost no response")
 		}
 	})
-	return g.start(f.T, f.address()), func() { isArmed.Store(true) }
+	return g, func() { isArmed.Store(true) }
 }
 
 func lostResponse(f *fixture) {

@@ -33,6 +33,21 @@ func (r *gatewayRevert) run() {
 	r.once.Do(func() { r.network.Revert(r.to) })
 }
 
+// afterRecords returns a gateway that reverts at the first acceptance after the client has sent so many records.
+func (r *gatewayRevert) afterRecords(count int) *gateway {
+	var isDue atomic.Bool
+
+	return &gateway{
+		hold: atRecord(count, func() { isDue.Store(true) }),
+		edit: func(response []byte) []byte {
+			if isAcceptance(response) && isDue.Load() {
+				r.run()
+			}
+			return response
+		},
+	}
+}
+
 // wait returns when the revert has ended. It fails the test if none has begun.
 func (r *gatewayRevert) wait(t *testing.T) {
 	t.Helper()
@@ -107,21 +122,14 @@ func revertDuringPayment(f *fixture) {
 	}
 }
 
-// Half of the payments still wait for their nonce. The client learns of the revert only from the nodes.
+// Up to half of the payments still wait for their nonce. The client learns of the revert only from the nodes.
 func revertWithQueue(f *fixture) {
 	const payments = 60
 
 	network := f.startRevertible("manual")
 	revert := &gatewayRevert{network: network, to: network.Checkpoint()}
 
-	var accepted atomic.Int32
-	g := &gateway{edit: func(response []byte) []byte {
-		if isAcceptance(response) && accepted.Add(1) == payments/2 {
-			revert.run()
-		}
-		return response
-	}}
-	f.openThrough(g, network)
+	f.openThrough(revert.afterRecords(payments/2), network)
 
 	for _, got := range f.call(f.transfer(1).withoutWaiting().times(payments)) {
 		if got.State != pooled {

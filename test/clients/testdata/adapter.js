@@ -45,12 +45,29 @@ async function print({ secret }) {
   throw new Error(inspect([key, errors], { customInspect: false, depth: 5 }));
 }
 
+/** The number of calls of onpending so far. */
+let callbacks = 0;
+/** @type {Map<number, AbortController>} By the number of a callback. */
+const cancelAt = new Map();
+
+/** @param {number} cancelAfter */
+function cancelingOptions(cancelAfter) {
+  const controller = new AbortController();
+
+  function onpending() {
+    if (cancelAfter > 0) cancelAt.set(callbacks + cancelAfter, controller);
+    cancelAt.get(++callbacks)?.abort();
+  }
+  return { signal: controller.signal, onpending };
+}
+
 async function call(request) {
   const { op, addresses, env, timeoutMillis, key, receiver, amount, data, noWait, pending, nulls } = request;
   const options = {
     ...(nulls && nullsFor("data", "wait", "timeout", "signal", "onpending", "onprogress")),
     ...(noWait && { wait: false }),
     ...(data && { data }),
+    ...request.options,
   };
 
   if (op === "first") return first(request);
@@ -91,7 +108,8 @@ for await (const line of createInterface(process.stdin)) {
   const request = JSON.parse(line);
   if ("frozenAt" in request) mock.timers.enable({ now: request.frozenAt * 1000 });
 
-  const results = await Promise.all(Array.from({ length: 1 + request.copies }, () => resultOf(request)));
+  const calls = request.calls?.map((one) => ({ ...one, options: cancelingOptions(one.cancelAfter ?? 0) }));
+  const results = await Promise.all((calls ?? Array(1 + request.copies).fill(request)).map(resultOf));
   mock.timers.reset();
   console.log(JSON.stringify(results));
 }

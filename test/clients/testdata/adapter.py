@@ -130,7 +130,7 @@ def main() -> None:
 
     for line in sys.stdin:
         request = json.loads(line)
-        calls = 1 + request["copies"]
+        calls = request.get("calls") or [request] * (1 + request["copies"])
 
         with ExitStack() as stack:
             if "frozenAt" in request:
@@ -138,8 +138,8 @@ def main() -> None:
                 stack.enter_context(patch("time.time_ns", return_value=request["frozenAt"] * 10**9))
 
             # No call begins until all threads exist. Otherwise, a late one could begin after a revert.
-            threads = stack.enter_context(ThreadPoolExecutor(calls, initializer=Barrier(calls).wait))
-            print(json.dumps(list(threads.map(adapter.result_of, [request] * calls))), flush=True)
+            threads = stack.enter_context(ThreadPoolExecutor(len(calls), initializer=Barrier(len(calls)).wait))
+            print(json.dumps(list(threads.map(adapter.result_of, calls))), flush=True)
 
 
 if __name__ == "__main__":
