@@ -106,9 +106,11 @@ func (b *Block) IDs() []Hash {
 }
 
 // CheckBody checks that the records match the header.
-func (b *Block) CheckBody() error {
-	if len(b.Records) != int(b.Header.Records) || MerkleRoot(b.IDs()) != b.Header.RecordsRoot {
-		return fmt.Errorf("the records of the block at height %d do not match its header", b.Header.Height)
+func (b *Block) CheckBody() error { return b.Header.checkRecords(len(b.Records), MerkleRoot(b.IDs())) }
+
+func (h *Header) checkRecords(count int, root Hash) error {
+	if count != int(h.Records) || root != h.RecordsRoot {
+		return fmt.Errorf("the records of the block at height %d do not match its header", h.Height)
 	}
 	return nil
 }
@@ -133,6 +135,18 @@ func (b *Block) BPM() uint64 {
 	return 0
 }
 
+// BlockOutline describes a block without its records.
+type BlockOutline struct {
+	Header         Header
+	VisibleRecords uint32
+	BPM            uint64
+}
+
+// Outline returns the header, and the results of VisibleRecords and BPM.
+func (b *Block) Outline() BlockOutline {
+	return BlockOutline{Header: b.Header, VisibleRecords: b.VisibleRecords(), BPM: b.BPM()}
+}
+
 // Encode returns the canonical encoding of the whole block.
 func (b *Block) Encode() []byte {
 	e := NewEncoder("", headerBytes+recordsBytes(b.Records))
@@ -144,17 +158,16 @@ func (b *Block) Encode() []byte {
 // DecodeBlock decodes a block and checks that its records match the header. The block
 // shares raw, which must not change afterwards.
 func DecodeBlock(raw []byte) (*Block, error) {
-	d := NewDecoder(raw)
-	b := &Block{}
-	b.Header.decode(d)
-	records, err := decodeRecords(d)
+	split, err := NewSplitBlock(raw)
 	if err != nil {
 		return nil, err
 	}
-	b.Records = records
-	if err := d.Finish(); err != nil {
+	records, err := decodeRecords(split.records)
+	if err != nil {
 		return nil, err
 	}
+
+	b := &Block{Header: split.Header, Records: records}
 	return b, b.CheckBody()
 }
 
@@ -185,30 +198,34 @@ func (e *Encoder) records(records []*Record) {
 // afterwards.
 func DecodeRecords(raw []byte) ([]*Record, error) {
 	d := NewDecoder(raw)
-	records, err := decodeRecords(d)
-	if err != nil {
+	encoded := splitRecords(d)
+	if err := d.Finish(); err != nil {
 		return nil, err
 	}
-	return records, d.Finish()
+	return decodeRecords(encoded)
 }
 
 // minRecordBytes is the size of the smallest encoded record with its length prefix: signers
 // without a certificate.
 const minRecordBytes = 4 + 1 + 8 + 8 + 4
 
-func decodeRecords(d *Decoder) ([]*Record, error) {
-	n := d.Count(minRecordBytes, MaxBlockRecords)
-	records := make([]*Record, 0, n)
-	for i := range n {
-		raw := d.Bytes(MaxSystemRecordBytes)
-		if d.Err() != nil {
-			break
-		}
+// splitRecords reads a list of records without decoding them.
+func splitRecords(d *Decoder) [][]byte {
+	encoded := make([][]byte, d.Count(minRecordBytes, MaxBlockRecords))
+	for i := range encoded {
+		encoded[i] = d.Bytes(MaxSystemRecordBytes)
+	}
+	return encoded
+}
+
+func decodeRecords(encoded [][]byte) ([]*Record, error) {
+	records := make([]*Record, len(encoded))
+	for i, raw := range encoded {
 		r, err := DecodeRecord(raw)
 		if err != nil {
 			return nil, fmt.Errorf("record %d: %w", i, err)
 		}
-		records = append(records, r)
+		records[i] = r
 	}
-	return records, d.Err()
+	return records, nil
 }

@@ -3,6 +3,7 @@ package types
 import (
 	"crypto/sha256"
 	"math/bits"
+	"slices"
 )
 
 // The Merkle tree over a block's record ids follows RFC 6962, section 2.1. Leaves and
@@ -38,15 +39,58 @@ func MerkleRoot(ids []Hash) Hash {
 
 // MerkleProof returns the audit path of RFC 6962, section 2.1.1, for the id at index,
 // starting with the leaf's sibling.
-func MerkleProof(ids []Hash, index int) []Hash {
-	if len(ids) <= 1 {
-		return nil
+func MerkleProof(ids []Hash, index int) []Hash { return NewMerkleTree(ids).Proof(index) }
+
+// MerkleTree keeps all nodes of a tree, so that a proof needs no hashing. It takes 64 bytes for each id.
+type MerkleTree struct {
+	// levels begins with the leaves and ends with the root. The last node of a level moves up unchanged if it has no
+	// sibling, which gives the tree of RFC 6962.
+	levels [][]Hash
+}
+
+// NewMerkleTree returns the tree of ids.
+func NewMerkleTree(ids []Hash) MerkleTree {
+	level := make([]Hash, len(ids))
+	for i, id := range ids {
+		level[i] = leafHash(id)
 	}
-	k := splitPoint(len(ids))
-	if index < k {
-		return append(MerkleProof(ids[:k], index), MerkleRoot(ids[k:]))
+
+	levels := [][]Hash{level}
+	for len(level) > 1 {
+		parents := make([]Hash, 0, (len(level)+1)/2)
+		for children := range slices.Chunk(level, 2) {
+			parent := children[0]
+			if len(children) == 2 {
+				parent = nodeHash(children[0], children[1])
+			}
+			parents = append(parents, parent)
+		}
+
+		level = parents
+		levels = append(levels, level)
 	}
-	return append(MerkleProof(ids[k:], index-k), MerkleRoot(ids[:k]))
+
+	return MerkleTree{levels}
+}
+
+// Root returns the MerkleRoot of the ids.
+func (t MerkleTree) Root() Hash {
+	if len(t.levels) == 0 || len(t.levels[0]) == 0 {
+		return MerkleRoot(nil)
+	}
+	return t.levels[len(t.levels)-1][0]
+}
+
+// Proof returns the MerkleProof of the id at index.
+func (t MerkleTree) Proof(index int) []Hash {
+	var path []Hash
+	for _, level := range t.levels {
+		if sibling := index ^ 1; sibling < len(level) {
+			path = append(path, level[sibling])
+		}
+		index /= 2
+	}
+	return path
 }
 
 // VerifyMerkleProof reports whether path proves that id is at index in a tree of count

@@ -108,6 +108,9 @@ func TestMerkleProofs(t *testing.T) {
 	for n := 1; n <= 70; n++ {
 		list := numberedIDs(n)
 		root := MerkleRoot(list)
+		if got := NewMerkleTree(list).Root(); got != root {
+			t.Errorf("%d ids: the tree has the root %s, expected %s", n, got, root)
+		}
 		for i := range list {
 			path := MerkleProof(list, i)
 			if !VerifyMerkleProof(root, list[i], i, n, path) {

@@ -1,7 +1,6 @@
 package index
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 
@@ -90,11 +89,11 @@ func prunedCursorError(p position, earliest uint64) error {
 // readRecords returns the records at the first positions. It stops at a limit, or at a pruned block.
 func (x *Index) readRecords(positions []position) ([]message.CommittedRecord, error) {
 	records := []message.CommittedRecord{}
-	var block splitBlock
+	var block *types.SplitBlock
 	var pageBytes, readBytes int
 
 	for _, p := range positions {
-		isRead := block.header != nil && block.header.Height == p.height()
+		isRead := block != nil && block.Header.Height == p.height()
 		if pageBytes >= maxPageBytes || !isRead && readBytes >= maxReadBytes {
 			break
 		}
@@ -105,7 +104,7 @@ func (x *Index) readRecords(positions []position) ([]message.CommittedRecord, er
 				break
 			}
 			if err == nil {
-				err = block.split(raw)
+				block, err = types.NewSplitBlock(raw)
 			}
 			if err != nil {
 				return nil, fmt.Errorf("cannot read block %d: %w", p.height(), err)
@@ -113,59 +112,13 @@ func (x *Index) readRecords(positions []position) ([]message.CommittedRecord, er
 			readBytes += len(raw)
 		}
 
-		record, err := block.record(p.index())
+		record, previous, err := block.Record(p.index())
 		if err != nil {
 			return nil, fmt.Errorf("cannot read block %d: %w: %w", p.height(), err, blockmeta.ErrCorrupt)
 		}
-		records = append(records, record)
-		pageBytes += len(record.Record.Raw())
+		records = append(records, accountfilter.Committed(&block.Header, p.index(), record, previous))
+		pageBytes += len(record.Raw())
 	}
 
 	return records, nil
-}
-
-// splitBlock is a block whose records are still encoded. Decoding and hashing all of them would take far longer
-// than the rest of a query.
-type splitBlock struct {
-	header  *types.Header
-	records [][]byte
-}
-
-// An encoded block begins with its header, but without the header's domain. The number of records follows.
-var (
-	headerBytes  = len(new(types.Block).Encode()) - 4
-	headerDomain = string(bytes.TrimSuffix(new(types.Header).Encode(), make([]byte, headerBytes)))
-)
-
-func (b *splitBlock) split(raw []byte) (err error) {
-	b.header, err = types.DecodeHeader(append([]byte(headerDomain), raw[:min(headerBytes, len(raw))]...))
-	if err != nil {
-		return err
-	}
-
-	d := types.NewDecoder(raw[headerBytes:])
-	b.records = b.records[:0]
-	for range d.Count(4, types.MaxBlockRecords) {
-		b.records = append(b.records, d.Bytes(len(raw)))
-	}
-
-	return d.Finish()
-}
-
-func (b *splitBlock) record(index int) (message.CommittedRecord, error) {
-	if index >= len(b.records) {
-		return message.CommittedRecord{}, fmt.Errorf("it has no record %d", index)
-	}
-
-	r, err := types.DecodeRecord(bytes.Clone(b.records[index])) // the page must not retain the block
-	if err != nil {
-		return message.CommittedRecord{}, err
-	}
-
-	var previous types.Hash
-	if index > 0 {
-		previous = types.SumHash(b.records[index-1])
-	}
-
-	return accountfilter.Committed(b.header, index, r, previous), nil
 }

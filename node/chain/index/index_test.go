@@ -228,6 +228,6 @@ func FuzzStoredEntries(f *testing.F) {
 			t.Errorf("an unknown record: %+v", page)
 		}
 		x.prune(2)
-		new(splitBlock).split(value)
+		types.NewSplitBlock(value)
 	})
 }
