@@ -29,6 +29,7 @@ type Chain struct {
 	History
 	genesis *genesis.Genesis
 	recent  *recentBlocks
+	old     oldBlocks
 
 	mu sync.RWMutex // guards tip for readers; the writer locks it only to change the tip
 	tip

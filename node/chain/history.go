@@ -28,16 +28,7 @@ func (h History) EarliestHeight() uint64 { return h.store.EarliestHeight() }
 
 // Block returns a committed block and its certificate.
 func (h History) Block(height uint64) (*types.Block, *types.Certificate, error) {
-	earliest := h.EarliestHeight()
-	raw, rawCertificate, err := h.store.Block(height)
-	earliest = max(earliest, h.EarliestHeight()) // it can have moved either way
-
-	if errors.Is(err, store.ErrNotFound) && height > 0 && height < earliest {
-		return nil, nil, errdefs.PrunedBlock(height, earliest)
-	}
-	if errors.Is(err, store.ErrNotFound) {
-		return nil, nil, errdefs.NotFound.Errorf("there is no block %d: the newest is %d", height, h.LatestHeight())
-	}
+	raw, rawCertificate, err := h.encodedBlock(height)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -46,6 +37,20 @@ func (h History) Block(height uint64) (*types.Block, *types.Certificate, error) 
 		return nil, nil, err
 	}
 	certificate, err := types.DecodeCertificate(rawCertificate)
+	return block, certificate, err
+}
+
+func (h History) encodedBlock(height uint64) (block, certificate []byte, err error) {
+	earliest := h.EarliestHeight()
+	block, certificate, err = h.store.Block(height)
+	earliest = max(earliest, h.EarliestHeight()) // it can have moved either way
+
+	if errors.Is(err, store.ErrNotFound) && height > 0 && height < earliest {
+		return nil, nil, errdefs.PrunedBlock(height, earliest)
+	}
+	if errors.Is(err, store.ErrNotFound) {
+		return nil, nil, errdefs.NotFound.Errorf("there is no block %d: the newest is %d", height, h.LatestHeight())
+	}
 	return block, certificate, err
 }
 

@@ -151,6 +151,16 @@ func (a *Auditor) FirstNeededHeight() uint64 {
 	return a.nextHeight
 }
 
+// Counts returns the draws of each validator in the heights audited so far, without Low and High.
+func (a *Auditor) Counts() map[[32]byte]audit.ParticipantStats {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.replaced != nil {
+		return a.replaced.audit.Counts()
+	}
+	return a.audit.Counts()
+}
+
 // Report returns the result for the heights audited so far, and the first of them.
 func (a *Auditor) Report() (report audit.Report, firstHeight uint64) {
 	a.mu.Lock()

@@ -86,6 +86,16 @@ func (a *Audit) Report() Report {
 	return r
 }
 
+// Counts returns Report.Participants by ID, without Low and High. Unlike Report, it computes no statistics.
+func (a *Audit) Counts() map[[32]byte]ParticipantStats {
+	counts := make(map[[32]byte]ParticipantStats, len(a.rows))
+	for i := range a.rows[1:] {
+		stats := a.rows[i+1].ParticipantStats
+		counts[stats.ID] = stats
+	}
+	return counts
+}
+
 func (r *row) stats() ParticipantStats {
 	t := r.ParticipantStats
 	t.Low, t.High = clopperPearson(t.Observed, t.Heights, Confidence)

@@ -41,7 +41,7 @@ func (r *Reader) winnerMessage(height uint64, m *blockmeta.BlockMeta) message.Wi
 
 // Draw returns the draw of a height up to the next one, with the first limit places. Height 0 stands for
 // the next one.
-func (r *Reader) Draw(ctx context.Context, height uint64, limit int) (message.Draw, error) {
+func (r *Reader) Draw(_ context.Context, height uint64, limit int) (message.Draw, error) {
 	next := r.head().Next
 	if height == 0 {
 		height = next.Height
@@ -58,9 +58,9 @@ func (r *Reader) Draw(ctx context.Context, height uint64, limit int) (message.Dr
 	}
 	winner := r.winnerMessage(height, &meta)
 	out.Winner = &winner
-	b, _, err := r.Block(ctx, height)
+	header, err := r.config.Chain.BlockHeader(height)
 	if err == nil {
-		out.Proof = b.Header.Proof[:]
+		out.Proof = header.Proof[:]
 	}
 	return out, err
 }

@@ -102,6 +102,16 @@ func (r *Reader) Block(_ context.Context, height uint64) (*types.Block, *types.C
 	return r.config.Chain.Block(height)
 }
 
+// BlockOutline returns a block without its records, and its certificate.
+func (r *Reader) BlockOutline(height uint64) (types.BlockOutline, *types.Certificate, error) {
+	return r.config.Chain.BlockOutline(height)
+}
+
+// MerkleProof returns the audit path of a record in a block.
+func (r *Reader) MerkleProof(height uint64, index int) ([]types.Hash, error) {
+	return r.config.Chain.MerkleProof(height, index)
+}
+
 // WaitBlock waits for the block of a height. The error is that of the context or of a node that stops.
 func (r *Reader) WaitBlock(ctx context.Context, height uint64) error {
 	return r.WaitBlockOrOlder(ctx, height, 1)

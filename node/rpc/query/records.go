@@ -54,19 +54,16 @@ func (r *Reader) nextNonce(key types.PublicKey) uint64 {
 }
 
 // Record returns a record and its state.
-func (r *Reader) Record(ctx context.Context, id types.Hash) (message.Record, error) {
+func (r *Reader) Record(_ context.Context, id types.Hash) (message.Record, error) {
 	found, err := r.recordState(id)
 	if err != nil || found.State != message.Committed {
 		return found, err
 	}
-	b, _, err := r.Block(ctx, found.Height) // without a view: it may have to read the disk
+	item, err := r.config.Chain.BlockRecord(found.Height, int(found.Index)) // without a view: it may have to read the disk
 	if err != nil {
 		return message.Record{}, err
 	}
-	found.Record = &message.Item{Record: b.Records[found.Index]}
-	if found.Index > 0 {
-		found.Record.PrevRecordID = b.Records[found.Index-1].ID()
-	}
+	found.Record = &item
 	return found, nil
 }
 

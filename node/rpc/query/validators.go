@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"slices"
 
-	"github.com/posnet/posnet/node/lottery/audit"
 	"github.com/posnet/posnet/node/rpc/errdefs"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -19,18 +18,18 @@ func (r *Reader) Genesis(context.Context) (message.Genesis, error) {
 }
 
 // ValidatorSet returns the validators of a height up to the next one.
-func (r *Reader) ValidatorSet(ctx context.Context, height uint64) (*types.ValidatorSet, error) {
+func (r *Reader) ValidatorSet(_ context.Context, height uint64) (*types.ValidatorSet, error) {
 	if next := r.head().Next; height == next.Height {
 		return next.Validators, nil
 	}
-	b, _, err := r.Block(ctx, height)
+	header, err := r.config.Chain.BlockHeader(height)
 	if err != nil {
 		return nil, err
 	}
 	if first := r.config.FirstProvenHeight(); height < first {
 		return nil, errdefs.PrunedBlock(height, first)
 	}
-	return r.config.Chain.ValidatorSet(b.Header.Validators)
+	return r.config.Chain.ValidatorSet(header.Validators)
 }
 
 // ValidatorSetChanges returns the heights, starting at from, after which the validators changed: the
@@ -78,7 +77,7 @@ func (r *Reader) Validators(ctx context.Context, height uint64) (message.Validat
 			guests[p.Host]++
 		}
 	}
-	online, stats := r.onlineValidators(), r.participantStats()
+	online, stats := r.onlineValidators(), r.config.Auditor.Counts()
 	out := message.Validators{Height: height, Hash: set.Hash(), TotalStake: set.Total(), Validators: []message.Validator{}}
 	for _, v := range list {
 		s := stats[v.Key]
@@ -95,13 +94,4 @@ func (r *Reader) Validators(ctx context.Context, height uint64) (message.Validat
 		out.Validators = append(out.Validators, row)
 	}
 	return out, nil
-}
-
-func (r *Reader) participantStats() map[types.PublicKey]audit.ParticipantStats {
-	report, _ := r.config.Auditor.Report()
-	out := make(map[types.PublicKey]audit.ParticipantStats, len(report.Participants))
-	for _, s := range report.Participants {
-		out[types.PublicKey(s.ID)] = s
-	}
-	return out
 }
