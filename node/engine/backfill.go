@@ -57,7 +57,8 @@ func (e *Engine) newBackfiller() (*backfiller, error) {
 	b.auditor.Reset(firstExecuted)
 
 	b.fetcher, err = backfill.New(backfill.Config{
-		Genesis: o.Genesis, Store: o.Data.Store, Retention: e.pruner, Links: o.Links, Peers: e.peers, Clock: e.clock, Logger: e.log,
+		Genesis: o.Genesis, Network: e.network, Store: o.Data.Store, Retention: e.pruner,
+		Links: o.Links, Peers: e.peers, Clock: e.clock, Logger: e.log,
 		IsCatchingUp: b.isCatchingUp, IsDeciding: b.isDeciding, IsConnecting: b.isConnecting, OnDraws: b.auditDraws,
 		Wake: func() { e.maintenance.wake() }, OnInvalid: e.metrics.invalidMessages.Inc,
 		OnStored: func(blocks int) {

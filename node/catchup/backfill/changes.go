@@ -52,7 +52,7 @@ type run struct {
 func newChangeFetcher(c *Config, founders *types.ValidatorSet) (*changeFetcher, error) {
 	f := &changeFetcher{
 		requester: newPieceRequester(c, "validator sets", statesync.KindSetChanges),
-		founders:  founders, network: c.Genesis.Network(),
+		founders:  founders, network: c.Network,
 	}
 
 	marked, err := chain.NewHistory(c.Store).LastUnprovenHeight()

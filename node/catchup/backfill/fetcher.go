@@ -28,6 +28,7 @@ type Retention interface {
 // Config is the configuration of a Fetcher. All fields are required.
 type Config struct {
 	Genesis   *genesis.Genesis
+	Network   types.Hash // the id of Genesis, which takes long to compute
 	Store     store.Store
 	Retention Retention
 	Links     p2p.Sender

@@ -98,7 +98,7 @@ func (f *fixture) restart(storage config.Storage) {
 	f.must(err)
 
 	f.Fetcher, err = New(Config{
-		Genesis: g, Store: f.db, Retention: f.pruner, Links: f, Peers: peers.NewTracker(f), Clock: f, Logger: log,
+		Genesis: g, Network: g.Network(), Store: f.db, Retention: f.pruner, Links: f, Peers: peers.NewTracker(f), Clock: f, Logger: log,
 		IsCatchingUp: func() bool { return f.isBehind }, IsDeciding: func() bool { return false },
 		IsConnecting: func() bool { return f.isConnecting }, OnDraws: func(first uint64) { f.drawsFrom = first },
 		Wake: func() {}, OnStored: func(int) {}, OnInvalid: func() { f.invalid++ },
