@@ -86,6 +86,19 @@ func header(m *cmttypes.BlockMeta) types.Header {
 	return types.Header{Height: uint64(m.Header.Height), Time: types.TimeOf(m.Header.Time), RecordsRoot: types.Hash(m.BlockID.Hash), Records: uint32(m.NumTxs)}
 }
 
+// Winners returns only the number of records in each block, by which the server chooses the slot of a request.
+func (b *backend) Winners(_ context.Context, height uint64, limit int) ([]message.Winner, error) {
+	out := []message.Winner{}
+	for ; height > 0 && len(out) < limit; height-- {
+		meta := b.node.BlockStore().LoadBlockMeta(int64(height))
+		if meta == nil {
+			break
+		}
+		out = append(out, message.Winner{Height: height, Records: uint32(meta.NumTxs)})
+	}
+	return out, nil
+}
+
 // Block returns a block, and as its certificate the precommits that this node saw.
 func (b *backend) Block(_ context.Context, height uint64) (*types.Block, *types.Certificate, error) {
 	block, meta := b.node.BlockStore().LoadBlock(int64(height))

@@ -46,6 +46,10 @@ type Backend interface {
 	PoolSize() message.PoolSize
 
 	console.Chain
+	// BlockOutline is like Block, but does not decode the records.
+	BlockOutline(height uint64) (types.BlockOutline, *types.Certificate, error)
+	// MerkleProof returns the audit path of the record at an index of a block.
+	MerkleProof(height uint64, index int) ([]types.Hash, error)
 
 	// Status returns the state of the node. Its readiness is consistent with Ready.
 	Status(ctx context.Context) (message.Status, error)

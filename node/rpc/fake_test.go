@@ -149,6 +149,20 @@ func (f *fakeBackend) Block(_ context.Context, height uint64) (*types.Block, *ty
 	return b, &types.Certificate{Height: height, Block: hash, Signatures: []types.CertificateSignature{{Validator: f.key.Public(), Signature: vote}}}, nil
 }
 
+func (f *fakeBackend) BlockOutline(height uint64) (types.BlockOutline, *types.Certificate, error) {
+	b, certificate, err := f.Block(context.Background(), height)
+	if err != nil {
+		return types.BlockOutline{}, nil, err
+	}
+	return b.Outline(), certificate, nil
+}
+
+func (f *fakeBackend) MerkleProof(height uint64, index int) ([]types.Hash, error) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return types.MerkleProof(f.blocks[height-1].IDs(), index), nil
+}
+
 func (f *fakeBackend) WaitBlock(ctx context.Context, height uint64) error {
 	for {
 		f.mu.Lock()

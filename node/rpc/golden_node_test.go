@@ -24,7 +24,7 @@ var goldenChains = map[string]func() *testchain.Chain{
 }
 
 // writeDataDir stores the blocks as the node of a validator does.
-func writeDataDir(t *testing.T, source *testchain.Chain, name string) string {
+func writeDataDir(t testing.TB, source *testchain.Chain, name string) string {
 	must := func(err error) {
 		t.Helper()
 		if err != nil {
@@ -59,7 +59,7 @@ func writeDataDir(t *testing.T, source *testchain.Chain, name string) string {
 
 // serveChain runs a validator on a data directory without an index, and waits for the index. The validator builds
 // no blocks.
-func serveChain(t *testing.T, c *testchain.Chain, name string) string {
+func serveChain(t testing.TB, c *testchain.Chain, name string) string {
 	var dir string
 	if len(c.Blocks) > 0 {
 		dir = writeDataDir(t, c, name)

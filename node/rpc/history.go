@@ -36,12 +36,13 @@ func (q *query) currentIndex() (Index, error) {
 	ctx, cancel := context.WithTimeout(q.ctx, q.server.options.QueueTimeout)
 	defer cancel()
 
+	slots := q.slots
 	q.releaseSlot()
 	if err := index.Wait(ctx); err != nil {
 		return nil, err
 	}
 
-	return index, q.acquireSlot(q.server.querySlots, 0)
+	return index, q.acquireSlot(slots, 0)
 }
 
 func runHistory(q *query) (any, error) {

@@ -78,7 +78,12 @@ func runPool(q *query) (any, error) {
 	if q.err != nil {
 		return nil, q.err
 	}
-	if err := q.useListSlot(offset); err != nil {
+
+	_, total, err := q.server.backend.Pool(q.ctx, 0)
+	if err == nil {
+		err = q.useListSlot(min(offset+limit, total))
+	}
+	if err != nil {
 		return nil, err
 	}
 
@@ -98,7 +103,7 @@ func runPool(q *query) (any, error) {
 	}
 	out.More = max(0, total-offset-len(out.Pool))
 
-	return out, q.useListSlot(len(out.Pool))
+	return out, nil
 }
 
 func runPeers(q *query) (any, error) {
@@ -276,7 +281,7 @@ func runProof(q *query) (any, error) {
 	if found.State != message.Committed {
 		return nil, message.Errorf(message.StatusNotFound, "The record %s is %s: only a committed one has a proof", id, found.State)
 	}
-	b, certificate, err := q.readBlock(found.Height)
+	b, certificate, err := q.server.backend.BlockOutline(found.Height)
 	if err != nil {
 		return nil, err
 	}
@@ -284,7 +289,10 @@ func runProof(q *query) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	path := types.MerkleProof(b.IDs(), int(found.Index))
+	path, err := q.server.backend.MerkleProof(found.Height, int(found.Index))
+	if err != nil {
+		return nil, err
+	}
 	return message.Proof{
 		ID: id, Height: found.Height, Index: found.Index, Count: b.Header.Records, Root: b.Header.RecordsRoot,
 		Path: append([]types.Hash{}, path...), Header: message.NewHeader(&b.Header), Certificate: certificate, Validators: set.List(),

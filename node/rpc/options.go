@@ -90,6 +90,9 @@ const (
 	// maxLargeResponseBytes is the total size of large responses not yet sent, over all
 	// connections. It is twice the maximum size of one.
 	maxLargeResponseBytes = 2 * message.MaxResponseBytes
+	// maxWaitingResponseBytes is the total size of large responses that wait for a list slot. Beyond it,
+	// a response is computed twice.
+	maxWaitingResponseBytes = 4 << 20
 	// maxUnreadResponses is the number of responses, except to merges, that a connection may leave
 	// unread before its next request waits.
 	maxUnreadResponses = 16

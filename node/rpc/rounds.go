@@ -12,5 +12,13 @@ func runRounds(q *query) (any, error) {
 		votes += len(r.Prevotes.Votes) + len(r.Precommits.Votes)
 	}
 
-	return rounds, q.useListSlot(votes)
+	if !q.needsListSlot(votes) {
+		return rounds, nil
+	}
+
+	// The request must not hold the report while it waits.
+	if err := q.useListSlot(votes); err != nil {
+		return nil, err
+	}
+	return q.server.backend.Rounds(height), nil
 }

@@ -50,11 +50,11 @@ var dialer = websocket.Dialer{NetDialContext: virtualtest.Dial}
 
 // testClient is a websocket client for text frames.
 type testClient struct {
-	t *testing.T
+	t testing.TB
 	*websocket.Conn
 }
 
-func connect(t *testing.T, address string) testClient {
+func connect(t testing.TB, address string) testClient {
 	t.Helper()
 	ws, _, err := dialer.Dial("ws://"+address+"/ws", nil)
 	if err != nil {
@@ -109,7 +109,7 @@ func (s testClient) awaitClose() (int, string) {
 }
 
 // eventually polls until a condition is true.
-func eventually(t *testing.T, what string, holds func() bool) {
+func eventually(t testing.TB, what string, holds func() bool) {
 	t.Helper()
 	for end := time.Now().Add(testTimeout); !holds(); time.Sleep(time.Millisecond) {
 		if time.Now().After(end) {

@@ -127,6 +127,8 @@ func (f *fakeChain) Block(_ context.Context, height uint64) (*types.Block, *type
 	return f.blocks[height-1], nil, nil
 }
 
+func (f *fakeChain) Winners(context.Context, uint64, int) ([]message.Winner, error) { return nil, nil }
+
 func (f *fakeChain) WaitBlock(ctx context.Context, height uint64) error {
 	for {
 		f.mu.Lock()
