@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/manifest/document"
+	"github.com/posnet/posnet/internal/manifest/quantity"
 )
 
 // validate sets the defaults of an object and validates it, as an API server does when it
@@ -18,6 +19,11 @@ func validate(object document.Object, s *schema) error {
 	delete(object.Fields, "status")
 
 	v := &validator{object: object}
+	if err := quantity.Check(object.Fields); err != nil { // first, because rules parse even invalid values
+		v.add(quantity.Locate(object.Fields), "%v", err)
+		return v.error()
+	}
+
 	v.validate("", object.Fields, s)
 	v.addMisread(s)
 	if len(v.problems) == 0 { // the rules expect valid values

@@ -2,14 +2,14 @@ package stored
 
 import (
 	"encoding/json"
-	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	utiljson "k8s.io/apimachinery/pkg/util/json"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+
+	"github.com/posnet/posnet/internal/manifest/quantity"
 )
 
 // Decode converts an object to its Go type. It omits the values that do not fit, and returns an error for each
@@ -21,7 +21,7 @@ func Decode[T any](u *unstructured.Unstructured) (*T, field.ErrorList) {
 	}
 
 	p := &pruner[T]{}
-	valid := p.prune(u.Object, nil, func(document any) any { return document })
+	valid := p.prune(u.Object, nil, 0, func(document any) any { return document })
 	if o, err = convert[T](valid); err != nil {
 		p.errs = append(p.errs, field.InternalError(field.NewPath("spec"), err))
 	}
@@ -31,8 +31,8 @@ func Decode[T any](u *unstructured.Unstructured) (*T, field.ErrorList) {
 // convert uses JSON, because the converter of apimachinery truncates integers that overflow.
 func convert[T any](document any) (*T, error) {
 	o := new(T)
-	if hasHugeQuantity("", "", document) {
-		return o, fmt.Errorf("a quantity must have at most %d characters, and its exponent at most two digits", maxQuantityBytes)
+	if err := quantity.Check(document); err != nil {
+		return o, err
 	}
 
 	text, err := json.Marshal(document)
@@ -42,32 +42,12 @@ func convert[T any](document any) (*T, error) {
 	return o, utiljson.Unmarshal(text, o)
 }
 
-// hugeExponent matches quantities such as 1e-999999999. To parse or compare one computes all of its digits.
-var hugeExponent = regexp.MustCompile(`[eE][-+]?[0-9]{3}`)
-
-// maxQuantityBytes is far more than a real quantity has. To parse one takes quadratic time, and each volume claim has a copy.
-const maxQuantityBytes = 1000
-
-// hasHugeQuantity searches the value of the field parent.name.
-func hasHugeQuantity(parent, name string, value any) bool {
-	switch v := value.(type) {
-	case string:
-		isQuantity := parent == "limits" || parent == "requests" || parent == "storage" && name == "size"
-		return isQuantity && (len(v) > maxQuantityBytes || hugeExponent.MatchString(v))
-	case []any:
-		return slices.ContainsFunc(v, func(item any) bool { return hasHugeQuantity(parent, name, item) })
-	case map[string]any:
-		for key, item := range v {
-			if hasHugeQuantity(name, key, item) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
 // maxErrors limits the memory of a decoded object, which can have thousands of invalid quantities.
 const maxErrors = 100
+
+// maxDepth limits the search for invalid values, each level of which decodes the value again. The types have fewer
+// levels, but the edit in a test's step can have thousands.
+const maxDepth = 20
 
 // pruner finds the values that do not fit T by decoding each one alone: the errors of types such as Quantity do
 // not name their field.
@@ -77,24 +57,25 @@ type pruner[T any] struct {
 
 // prune returns a value without its invalid parts; nil: it is invalid as a whole. wrap returns a document that
 // contains nothing but its argument, at path.
-func (p *pruner[T]) prune(value any, path *field.Path, wrap func(any) any) any {
+func (p *pruner[T]) prune(value any, path *field.Path, depth int, wrap func(any) any) any {
 	_, err := convert[T](wrap(value))
 	if err == nil {
 		return value
 	}
 
-	if object, ok := value.(map[string]any); ok && p.fits(wrap(map[string]any{})) {
+	canDescend := depth < maxDepth
+	if object, ok := value.(map[string]any); ok && canDescend && p.fits(wrap(map[string]any{})) {
 		valid := map[string]any{}
 		for _, key := range slices.Sorted(maps.Keys(object)) {
-			valid[key] = p.prune(object[key], path.Child(key), func(v any) any { return wrap(map[string]any{key: v}) })
+			valid[key] = p.prune(object[key], path.Child(key), depth+1, func(v any) any { return wrap(map[string]any{key: v}) })
 		}
 		maps.DeleteFunc(valid, func(_ string, v any) bool { return v == nil })
 		return valid
 	}
-	if list, ok := value.([]any); ok && p.fits(wrap([]any{})) {
+	if list, ok := value.([]any); ok && canDescend && p.fits(wrap([]any{})) {
 		valid := make([]any, len(list))
 		for i, item := range list {
-			valid[i] = p.prune(item, path.Index(i), func(v any) any { return wrap([]any{v}) })
+			valid[i] = p.prune(item, path.Index(i), depth+1, func(v any) any { return wrap([]any{v}) })
 		}
 		return valid
 	}

@@ -43,6 +43,17 @@ func TestDecode(t *testing.T) {
 	}
 }
 
+// The search for the invalid value ends at a fixed depth, because each level decodes all that is below it.
+func TestDecodeOfADeepEdit(t *testing.T) {
+	const depth = 1000
+	edit := strings.Repeat(`{"a":`, depth) + `{"limits":{"cpu":"1e999"}}` + strings.Repeat("}", depth)
+
+	_, errs := Decode[v1alpha1.PosTest](parse(`"spec":{"steps":[{"apply":` + edit + `}]}`))
+	if len(errs) != 1 || strings.Count(errs[0].Field, ".") > maxDepth {
+		t.Errorf("the errors are %.300v", errs)
+	}
+}
+
 // Invalid values affect neither valid ones nor the object in the cache.
 func FuzzDecode(f *testing.F) {
 	for fields := range examples {

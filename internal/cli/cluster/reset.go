@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/manifest/quantity"
 )
 
 // withdrawalTimeout limits the cleanup after an error or an interrupt.
@@ -220,7 +221,7 @@ func (f *resetFlags) setRequest(ctx context.Context, read *v1alpha1.PosNetwork, 
 	}
 
 	var n v1alpha1.PosNetwork
-	return &n, json.Unmarshal(out, &n)
+	return &n, quantity.Unmarshal(out, &n)
 }
 
 // withdraw takes back a request that the operator has not committed, and adds the outcome to the cause. Otherwise the
