@@ -52,7 +52,11 @@ func merge(old, edit any, s *schema) any {
 		if !isList || s.ListType != "map" && s.ListType != "set" {
 			return edit
 		}
-		for _, item := range edit {
+		for n, item := range edit {
+			if isTooLong := s.MaxItems != nil && int64(len(list)) > *s.MaxItems; isTooLong {
+				return append(list, edit[n:]...) // validation rejects it, and to search it would take quadratic time
+			}
+
 			i := slices.IndexFunc(list, func(other any) bool { return reflect.DeepEqual(itemKey(item, s), itemKey(other, s)) })
 			if i < 0 {
 				list = append(list, item)

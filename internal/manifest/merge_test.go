@@ -1,6 +1,7 @@
 package manifest
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -33,7 +34,8 @@ func TestMerge(t *testing.T) {
 		}
 	}
 	for edit, want := range map[string]string{
-		`{"logLevel":"loud"}`: "spec.logLevel",
+		`{"storage":{"size":"1e-999"}}`: "spec.storage.size: a quantity must have",
+		`{"logLevel":"loud"}`:           "spec.logLevel",
 		`{"template":{"env":[{"name":"A","valueFrom":{"secretKeyRef":{"name":"quickstart-authority"}}}]}}`: "valueFrom: unknown field",
 		`{"validators":[{"name":"eve"}]}`: "spec.validators[4].stake: is required",
 		`{"builder":{"wen":"true"}}`:      "spec.builder.wen: unknown field: known fields are interval, maxBytes, maxRecords, when",
@@ -77,5 +79,19 @@ func TestLoadObjects(t *testing.T) {
 		if _, err := load(text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s\n%v, want %s", text, err, want)
 		}
+	}
+}
+
+// The search for each item would take quadratic time.
+func TestMergeDoesNotSearchAListThatIsTooLong(t *testing.T) {
+	limit := int64(3)
+	var edit []any
+	for i := range 10 {
+		edit = append(edit, min(i, 5))
+	}
+
+	got := merge([]any{0}, edit, &schema{ListType: "set", MaxItems: &limit})
+	if want := "[0 1 2 3 4 5 5 5 5 5]"; fmt.Sprint(got) != want {
+		t.Errorf("got %v, want %s", got, want)
 	}
 }

@@ -28,6 +28,8 @@ func validateEdit(text []byte) error {
 	switch {
 	case err != nil:
 		return fmt.Errorf("not a part of a PosNetwork's spec: %w", err)
+	case len(edit.Validators) > maxNodes: // to merge them would take quadratic time
+		return fmt.Errorf("validators has %d items: a network must not have more than %d nodes", len(edit.Validators), maxNodes)
 	case edit.Hibernate || edit.Paused:
 		return errors.New("a test cannot continue on a hibernated or paused network: use stop to stop nodes")
 	case edit.Reset != nil:

@@ -48,6 +48,9 @@ var mistakes = map[string]string{
 	`apply: {paused: true}`:                                      "paused",
 	`apply: {disruption: {allowDestructiveTests: true}}`:         "set it in the PosNetwork",
 
+	`apply: {validators: [` + strings.Repeat("{name: bob},", 100) + `]}`: "",
+	`apply: {validators: [` + strings.Repeat("{name: bob},", 101) + `]}`: "more than 100 nodes",
+
 	`apply: {reset: {networkId: abc}}`:                 "cannot reset",
 	`apply: {hibernate: true}`:                         "hibernated",
 	`apply: {validators: [{stake: 1}]}`:                "validators[0] has no name",
