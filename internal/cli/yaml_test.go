@@ -224,7 +224,7 @@ func decodesYAML(t *testing.T, source []byte) bool {
 
 		library, _ := selector.X.(*ast.Ident)
 		isEncoder := selector.Sel.Name == "Marshal" || selector.Sel.Name == "JSONToYAML"
-		isParser := library.String() == "document" && selector.Sel.Name == "Parse"
+		isParser := library.String() == "document" && strings.HasPrefix(selector.Sel.Name, "Parse")
 		if isParser || (libraries[library.String()] && !isEncoder) {
 			return true
 		}

@@ -2,10 +2,10 @@ package manifest
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"reflect"
 	"slices"
 	"strings"
 
@@ -29,6 +29,8 @@ type entry struct {
 	line                  int
 	kind, namespace, name string
 	value                 any // a network, test or snapshot of Objects; nil for other kinds
+
+	testHash [sha256.Size]byte // of the content of a test, so that comparing two is quick; zero for other kinds
 }
 
 func (e entry) place() string { return fmt.Sprintf("%s:%d", e.source, e.line) }
@@ -39,7 +41,7 @@ func (e entry) title() string {
 
 // parse adds the objects of a file.
 func (o *Objects) parse(source string, data []byte) error {
-	objects, err := document.Parse(data)
+	objects, err := document.ParseNext(data, &o.total)
 	if err != nil {
 		return inFile(source, err)
 	}
@@ -100,6 +102,8 @@ func newEntry(source string, object document.Object) (entry, error) {
 	case e.kind == v1alpha1.TestKind:
 		e.value = &v1alpha1.PosTest{}
 		err = decode(object, loadTestSchema(), e.value)
+		text, _ := json.Marshal(e.value) // it was decoded from JSON
+		e.testHash = sha256.Sum256(text)
 	case e.kind == v1alpha1.SnapshotKind: // only an API server uses and validates it
 		v := &validator{object: object}
 		v.addMisread(loadSnapshotSchema())
@@ -147,7 +151,7 @@ func checkKind(object document.Object) error {
 func (o *Objects) add(e entry) {
 	i := slices.IndexFunc(o.entries, func(old entry) bool {
 		isSame := e.value != nil && old.kind == e.kind && old.namespace == e.namespace && old.name == e.name
-		return isSame && (e.kind != v1alpha1.TestKind || reflect.DeepEqual(old.value, e.value))
+		return isSame && old.testHash == e.testHash
 	})
 	if i >= 0 {
 		old := o.entries[i]

@@ -26,6 +26,7 @@ type Objects struct {
 	Notices []string
 
 	sources  []string // the files and directories that were given
+	total    document.Total
 	entries  []entry
 	warnings []string // the Notices about spellings, for which nothing is ignored
 }
@@ -148,7 +149,7 @@ func (o *Objects) Unused(used ...any) []string {
 		reason := "only a cluster uses this kind"
 		switch {
 		case isUsed[e.value]:
-			notices = slices.Concat(notices, e.unusedImages(), o.clusterErrors(e))
+			notices = append(append(notices, e.unusedImages()...), o.clusterErrors(e)...)
 			continue
 		case e.kind == v1alpha1.SnapshotKind && o.Snapshots[e.name] != nil:
 			continue

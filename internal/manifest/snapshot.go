@@ -53,15 +53,18 @@ func (o *Objects) Snapshot() (*genesis.Snapshot, []string, error) {
 // addAdjacentSnapshots reads missing snapshots from NAME.yaml next to their network, where posnet fork writes them.
 // A failure is only a notice, because a network that has started no longer needs its snapshot.
 func (o *Objects) addAdjacentSnapshots() {
+	isRead := map[string]bool{}
 	for _, n := range o.Networks {
 		name := n.Spec.Ledger.Snapshot
 		source := o.Source(n)
 		path := filepath.Join(filepath.Dir(source), name+".yaml")
-		if o.Snapshots[name] != nil || name != filepath.Base(name) || !isRegular(source) || !isRegular(path) {
+		isMissing := o.Snapshots[name] == nil && !isRead[path]
+		if !isMissing || name != filepath.Base(name) || !isRegular(source) || !isRegular(path) {
 			continue
 		}
 
-		found, err := loadSnapshots(path)
+		isRead[path] = true
+		found, err := loadSnapshots(path, &o.total)
 		if err != nil {
 			o.Notices = append(o.Notices, notice("%v", err))
 		} else if found[name] != nil {
@@ -71,12 +74,12 @@ func (o *Objects) addAdjacentSnapshots() {
 }
 
 // loadSnapshots reads the snapshots of a file without validating its other objects.
-func loadSnapshots(path string) (Snapshots, error) {
+func loadSnapshots(path string, total *document.Total) (Snapshots, error) {
 	data, err := document.ReadFile(path)
 	if err != nil {
 		return nil, err
 	}
-	objects, err := document.Parse(data)
+	objects, err := document.ParseNext(data, total)
 	if err != nil {
 		return nil, inFile(path, err)
 	}

@@ -31,6 +31,35 @@ const (
 	maxObjects = 1000
 )
 
+// The limits of all files of a command together, whose objects stay in memory.
+const (
+	// maxTotalBytes allows for two of the largest snapshots. A file counts with its aliases expanded, if that is more.
+	maxTotalBytes   = 2 * maxFileBytes
+	maxTotalValues  = 2 * maxValues
+	maxTotalObjects = 2 * maxObjects
+)
+
+// Total counts the content of the files that belong together. The zero value is ready to use.
+type Total struct{ bytes, values, objects int }
+
+// add counts a file, and fails if the sum exceeds a limit.
+func (t *Total) add(file Total) error {
+	t.bytes += file.bytes
+	t.values += file.values
+	t.objects += file.objects
+
+	const advice = "pass only the files that the command needs"
+	switch {
+	case t.bytes > maxTotalBytes:
+		return errorAt(0, "the files together are larger than %d MiB: %s", maxTotalBytes>>20, advice)
+	case t.values > maxTotalValues:
+		return errorAt(0, "the files together have more than %d keys and values: %s", maxTotalValues, advice)
+	case t.objects > maxTotalObjects:
+		return errorAt(0, "the files together have more than %d objects: %s", maxTotalObjects, advice)
+	}
+	return nil
+}
+
 // Error is a problem in the content of a file.
 type Error struct {
 	Line    int // from 1; 0: the whole file
@@ -54,7 +83,10 @@ type Object struct {
 }
 
 // Parse returns the objects in the content of a file, with lists replaced by their items. The error is an *Error.
-func Parse(data []byte) ([]Object, error) {
+func Parse(data []byte) ([]Object, error) { return ParseNext(data, &Total{}) }
+
+// ParseNext is like Parse for one of several files, which it adds to their total.
+func ParseNext(data []byte, total *Total) ([]Object, error) {
 	if len(data) > maxFileBytes {
 		return nil, errorAt(0, "the file is larger than %d MiB: check the path", maxFileBytes>>20)
 	}
@@ -82,6 +114,10 @@ func Parse(data []byte) ([]Object, error) {
 		if objects, err = appendObjects(objects, value, root); err != nil {
 			return nil, err
 		}
+	}
+
+	if err := total.add(Total{bytes: max(len(data), c.bytes), values: c.values, objects: len(objects)}); err != nil {
+		return nil, err
 	}
 
 	for i := range objects {
