@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/internal/basics/jsonfile"
+	"github.com/posnet/posnet/internal/basics/jsonscan"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -68,9 +69,7 @@ func (s *Snapshot) Encode() []byte {
 // ParseSnapshot parses a snapshot. It fails if the snapshot is truncated or edited, or lists an
 // account twice.
 func ParseSnapshot(data []byte) (*Snapshot, error) {
-	// An account has at most three fields. Without this limit, three bytes of the file could allocate an account.
-	const maxFields = 3*maxSnapshotAccounts + 10
-	if bytes.Count(data, []byte(",")) > maxFields || bytes.Count(data, []byte("{")) > maxSnapshotAccounts+1 {
+	if jsonscan.CountItems(data) > maxSnapshotAccounts {
 		return nil, fmt.Errorf("snapshot: it has more than %d accounts, which is the limit", maxSnapshotAccounts)
 	}
 

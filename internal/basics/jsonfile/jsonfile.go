@@ -15,6 +15,7 @@ import (
 
 	"sigs.k8s.io/json"
 
+	"github.com/posnet/posnet/internal/basics/jsonscan"
 	"github.com/posnet/posnet/internal/basics/printable"
 )
 
@@ -36,6 +37,18 @@ func Read(path string, limit int) ([]byte, error) {
 	return data, nil
 }
 
+// maxItems is more than the largest file, a genesis of 64 MiB, can have: an account takes at least 63 bytes.
+const maxItems = 1_100_000
+
+// CheckItems returns an error if the lists of a JSON text have more than limit items in all. The size alone does not limit
+// the memory for decoding: see jsonscan.CountItems.
+func CheckItems(data []byte, limit int) error {
+	if items := jsonscan.CountItems(data); items > limit {
+		return fmt.Errorf("its lists have %d items, and the limit is %d", items, limit)
+	}
+	return nil
+}
+
 // Decode parses data, which must be one JSON object, into a struct. Field names are
 // case-sensitive. The text can have a byte order mark, or be in UTF-16.
 func Decode(data []byte, into any) error {
@@ -43,6 +56,10 @@ func Decode(data []byte, into any) error {
 	if !bytes.HasPrefix(bytes.TrimLeft(data, " \t\r\n"), []byte("{")) {
 		return errors.New("the file must contain one JSON object")
 	}
+	if err := CheckItems(data, maxItems); err != nil {
+		return err
+	}
+
 	strict, err := json.UnmarshalStrict(data, into)
 	var wrongType *gojson.UnmarshalTypeError
 	isSyntax, offset := json.SyntaxErrorOffset(err)

@@ -27,6 +27,21 @@ import (
 // validators, or 15,000 changes of four, has proofs of 40 MB.
 const maxProofBytes = 64 << 20
 
+// The limits of the items in the lists of a proof file. An empty item can take a kilobyte of memory.
+const (
+	// maxProofItems is more than maxProofBytes can hold: a genesis with the 350,000 accounts of the largest snapshot takes at
+	// least 22 MB, and a validator or a signature at least 180 bytes.
+	maxProofItems = 610_000
+	// minItemBytes is less than the shortest item takes, an account. It keeps a small file from using much memory.
+	minItemBytes = 60
+	// maxShortItems are always decoded, so that the error names what a damaged proof lacks.
+	maxShortItems = 10_000
+)
+
+func checkProofItems(data []byte) error {
+	return jsonfile.CheckItems(data, min(max(len(data)/minItemBytes, maxShortItems), maxProofItems))
+}
+
 // maxIndentedChanges limits the proofs that are indented for people, which adds a third to their size.
 const maxIndentedChanges = 100
 
@@ -184,6 +199,9 @@ func writeProof(path string, proof *light.InclusionProof) error {
 		return fmt.Errorf("the proof has %d bytes, and --check reads at most %d: start it at a later block with --trust",
 			len(data), maxProofBytes)
 	}
+	if err := checkProofItems(data); err != nil {
+		return fmt.Errorf("--check could not read the proof: %w", err)
+	}
 
 	if err := os.WriteFile(path, append(data, '\n'), 0o644); err != nil {
 		return fmt.Errorf("cannot write the proof: %w", err)
@@ -196,8 +214,13 @@ func (f *proofFlags) checkFile(cmd *cobra.Command) error {
 	if err != nil {
 		return fmt.Errorf("cannot read the proof: %w", err)
 	}
+	data = printable.ToUTF8(data)
+	if err := checkProofItems(data); err != nil {
+		return fmt.Errorf("%s is not a proof: %w", f.check, err)
+	}
+
 	proof := &light.InclusionProof{}
-	if err := json.Unmarshal(printable.ToUTF8(data), proof); err != nil {
+	if err := json.Unmarshal(data, proof); err != nil {
 		return fmt.Errorf("%s is not a proof: %w", f.check, err)
 	}
 	verified, err := proof.VerifyFrom(f.trusted)

@@ -101,34 +101,45 @@ func jsonString(text string) string {
 
 func hasLostQuotes(word string) bool { return unquotedObject.MatchString(word) }
 
+// The limits of all files of requests together.
+const (
+	// maxRequestBytes is less than document.ReadFile returns of a larger file, so that no request is silently lost.
+	maxRequestBytes = 16 << 20
+	// maxRequests limits the memory: two bytes can be a request.
+	maxRequests = 100_000
+)
+
 // readRequests returns the requests in some files.
 func readRequests(paths []string) (requests []string, err error) {
+	const advice = "send them in several calls"
+
+	size := 0
 	for _, path := range paths {
 		text, err := document.ReadFile(path)
 		if err != nil {
 			return nil, fmt.Errorf("cannot read the requests: %w", err)
 		}
 
+		if size += len(text); size > maxRequestBytes {
+			return nil, fmt.Errorf("%s: the requests have more than %d bytes: %s", document.Name(path), maxRequestBytes, advice)
+		}
+
 		found, err := splitRequests(text)
 		if err != nil {
 			return nil, fmt.Errorf(`%s: %w: it must contain JSON such as {"op":"pool"}`, document.Name(path), err)
 		}
-		requests = append(requests, found...)
+		if requests = append(requests, found...); len(requests) > maxRequests {
+			return nil, fmt.Errorf("%s: there are more than %d requests: %s", document.Name(path), maxRequests, advice)
+		}
 	}
 
 	return requests, nil
 }
 
-// maxRequestFileBytes is less than document.ReadFile returns of a larger file, so that no request is silently lost.
-const maxRequestFileBytes = 16 << 20
-
-// splitRequests returns the JSON values of a file.
+// splitRequests returns the JSON values of a file. It stops at the first one beyond maxRequests.
 func splitRequests(text []byte) (requests []string, err error) {
-	if len(text) > maxRequestFileBytes {
-		return nil, fmt.Errorf("the file has more than %d bytes", maxRequestFileBytes)
-	}
-
-	for decoder := json.NewDecoder(bytes.NewReader(printable.ToUTF8(text))); ; {
+	decoder := json.NewDecoder(bytes.NewReader(printable.ToUTF8(text)))
+	for len(requests) <= maxRequests {
 		var request json.RawMessage
 		switch err := decoder.Decode(&request); {
 		case errors.Is(err, io.EOF) && len(requests) == 0:
@@ -141,4 +152,5 @@ func splitRequests(text []byte) (requests []string, err error) {
 
 		requests = append(requests, string(request))
 	}
+	return requests, nil
 }

@@ -93,7 +93,6 @@ func TestSplitRequests(t *testing.T) {
 	for text, want := range map[string]string{
 		" \n":       "is empty",
 		`{} {"op":`: "request 2 is invalid",
-		"{}" + strings.Repeat(" ", maxRequestFileBytes): "more than",
 	} {
 		if got, err := splitRequests([]byte(text)); got != nil || err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%.20q: got %q, %v, want %q", text, got, err, want)

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/basics/jsonfile"
 	"github.com/posnet/posnet/internal/localnet/admin"
 	"github.com/posnet/posnet/internal/localnet/lifecycle"
 	"github.com/posnet/posnet/internal/localnet/state"
@@ -20,6 +21,9 @@ import (
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
+
+// maxFileBytes is the limit of a node for its configuration. The stakes of 100 validators take less than 20 kB.
+const maxFileBytes = 1 << 20
 
 // Manifest returns the manifest that was applied last.
 func Manifest(d *state.NetworkDir) (*v1alpha1.PosNetwork, error) {
@@ -50,7 +54,7 @@ func Files(d *state.NetworkDir, name string) lifecycle.Files {
 // Stakes returns the stored stakes of a network, or else those of its genesis.
 func Stakes(d *state.NetworkDir, g *genesis.Genesis, id types.Hash) lifecycle.Stakes {
 	var stored lifecycle.Stakes
-	data, err := os.ReadFile(filepath.Join(d.Path(), state.StakesFile))
+	data, err := jsonfile.Read(filepath.Join(d.Path(), state.StakesFile), maxFileBytes)
 	if err == nil && json.Unmarshal(data, &stored) == nil && stored.Network == id {
 		return stored
 	}
@@ -109,7 +113,7 @@ func IsMissing(path string) bool {
 
 // Config returns the configuration with which a validator has run last.
 func Config(d *state.NetworkDir, name string) (c config.Config, hasRun bool) {
-	data, err := os.ReadFile(state.NodeFiles(d.NodeDir(name)).Config)
+	data, err := jsonfile.Read(state.NodeFiles(d.NodeDir(name)).Config, maxFileBytes)
 	hasRun = err == nil && json.Unmarshal(data, &c) == nil
 
 	return c, hasRun
