@@ -34,7 +34,7 @@ func ExplainWait(s message.Status) string {
 		return "the rule fails, and counts as false: " + s.RuleError
 	case s.Step == "idle" && s.PoolSize > 0 && isRuleFalse:
 		return fmt.Sprintf("the builder rule of the network, %s, determines when a block is built; records in the pool: %d",
-			s.BuilderRule, s.PoolSize)
+			strings.Join(strings.Fields(s.BuilderRule), " "), s.PoolSize)
 	case s.Faults != nil:
 		return "no block has included the record yet; " + NameFaults(s.Faults)
 	case s.Step == "wait":
