@@ -96,7 +96,7 @@ func (w *world) runKubernetes() {
 
 func (w *world) loseVolume(i int) {
 	w.log("lost volume", nodeNames[i])
-	w.hasLostBlocks = w.hasLostBlocks || (w.chain.height() > 0 && w.hasLastCopy(i))
+	w.hasLostBlocks = w.hasLostBlocks || w.hasLastCopy(i)
 	w.publisher.remove(w.api.claim(i))
 
 	m := &w.cluster.members[i]
@@ -111,8 +111,12 @@ func (w *world) loseVolume(i int) {
 	w.nodes[i] = node{}
 }
 
-// hasLastCopy reports whether no other member has the newest block.
+// hasLastCopy reports whether a member has blocks, and no other one has the newest.
 func (w *world) hasLastCopy(i int) bool {
+	if w.nodes[i].height == 0 {
+		return false
+	}
+
 	for k, n := range w.nodes {
 		if k != i && w.cluster.members[k].hasSet() && n.height == w.chain.height() {
 			return false
