@@ -225,6 +225,8 @@ func (o *operator) editPlacements(placements map[string]hosts.Placement) {
 }
 
 func (o *operator) step(s converge.State, memory *converge.Memory, policy converge.Policy) converge.Actions {
+	o.world.writes.noteStep()
+
 	mutation := o.world.Mutation
 	if mutation.State != nil {
 		mutation.State(&s)

@@ -22,7 +22,7 @@ import (
 type writeAudit struct {
 	world *world
 
-	isReplacingEmptyChain bool     // from its first deletion to the next genesis
+	isReplacingEmptyChain bool     // from its first deletion to the next genesis, or to noteStep
 	announcedLosses       []string // the messages of the Events BlocksLost of earlier reconciles
 }
 
@@ -185,6 +185,15 @@ func lossEvents(by *attempt) (messages []string) {
 
 // isDiscarding reports whether the operator is deleting the whole chain.
 func (a *writeAudit) isDiscarding() bool { return a.world.resets.isDeleting || a.isReplacingEmptyChain }
+
+// noteStep precedes each step of the control loop, which runs only for a chain that the operator keeps. An interrupted
+// replacement of an empty chain is over if that chain has got a block, so the usual checks apply to all later deletions.
+func (a *writeAudit) noteStep() {
+	if a.isReplacingEmptyChain && a.world.chain.height() > 0 {
+		a.world.log("kept chain")
+		a.isReplacingEmptyChain = false
+	}
+}
 
 // mayReplaceEmptyChain reports whether a chain has no block, and a validator that the spec lacks.
 func (a *writeAudit) mayReplaceEmptyChain(by *attempt) bool {
