@@ -232,7 +232,10 @@ func (s *resetScenario) checkForce(i int, d decision) {
 	if !s.isDeleting {
 		w.violate(7, "the pod of %s is deleted by force, without a reset", nodeNames[i])
 	}
-	if viewed := d.hosts.hosts[h.index]; viewed.exists && !viewed.isSilent {
+
+	// Kubernetes reports a silent kubelet in its Node and in its pods. The cache can show either one first.
+	viewed := d.hosts.hosts[h.index]
+	if showsLoss := !viewed.exists || viewed.isSilent || d.pods.cluster.members[i].pod.isHostLost; !showsLoss {
 		w.violate(11, "the pod of %s is deleted by force, although %s works", nodeNames[i], h)
 	}
 }
