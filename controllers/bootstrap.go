@@ -39,6 +39,8 @@ func (r *Reconciler) bootstrap(ctx context.Context, observed *observedState, h *
 		if out.recordError(loader.loadOrCreate(ctx)) {
 			s.keys = loader.networkKeys
 			s.keys.HasBlocks = s.keys.HasBlocks || lifecycle.PollShowsBlocks(s.nodes)
+		} else {
+			s.areKeysUnknown = true
 		}
 		s.network = loader.network
 	}
