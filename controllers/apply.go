@@ -53,6 +53,9 @@ func (r *Reconciler) applyNetwork(ctx context.Context, s *observedState, d *desi
 		writer.applyObjects(ctx)
 		r.applyAppEnv(ctx, s, out, &h.appEnvBackoff)
 	}
+	for _, name := range out.failedReleases {
+		h.loop.ForgetRelease(name)
+	}
 }
 
 // deleteEmptyChain deletes the objects that depend on the genesis, so that they are created again.

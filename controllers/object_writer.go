@@ -46,6 +46,7 @@ func (w objectWriter) applyObjects(ctx context.Context) {
 		return
 	}
 
+	w.out.failedReleases = slices.DeleteFunc(slices.Clone(w.desired.actions.Release), w.hasUnseenWrite) // until recordRelease
 	if !w.applyShared(ctx) {
 		for _, v := range w.desired.objects.Validators {
 			w.stopStatefulSet(ctx, v)
@@ -100,7 +101,15 @@ func (w objectWriter) applyShared(ctx context.Context) bool {
 	return hasGenesis && w.applyFirstStart(ctx)
 }
 
+// hasUnseenWrite reports whether the cache lacks the last template that was written for a validator.
+func (w objectWriter) hasUnseenWrite(name string) bool {
+	live := w.state.cluster.StatefulSets[name]
+	return live != nil && w.applier.IsOutdated(live)
+}
+
 func (w objectWriter) recordRelease(ctx context.Context, name string) {
+	w.out.failedReleases = slices.DeleteFunc(w.out.failedReleases, func(other string) bool { return other == name })
+
 	log.FromContext(ctx).Info("rollout step", "validators", []string{name}, "progress", w.desired.actions.Progress)
 	if name == w.desired.actions.ChainPausedBy {
 		w.events.record(ctx, w.state.network, name, corev1.EventTypeNormal, eventChainPaused,

@@ -27,6 +27,8 @@ type outcome struct {
 	hasBudgetFailed    bool // a disruption budget could not be written, so no stake may move
 	lacksEmptyRecord   bool // the authority's Secret does not say yet that its chain has no block
 
+	failedReleases []string // released validators that have not got their template, so that their pods keep running
+
 	apiService *corev1.Service // if this reconcile has applied it; the cache can still have the earlier one
 	appEnv     appEnvOutcome
 

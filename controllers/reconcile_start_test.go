@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -140,6 +141,42 @@ func TestReplacedPodThatStillSeemsReadyIsNotUnreachable(t *testing.T) {
 			c.wantWarnings()
 		} else {
 			c.wantWarnings(conditions.ReasonUnreachable)
+		}
+	}
+}
+
+// A pod that a rollout has ended can still seem ready. But it keeps running if its template could not be written.
+func TestPodIsUnreachableUnlessItsRestartWasWritten(t *testing.T) {
+	genesis := resources.GenesisName(alpha.Name)
+	for _, rejected := range []string{"", "alpha-d", genesis} {
+		for _, isReverted := range []bool{false, true} {
+			t.Run(fmt.Sprintf("rejected %q, reverted %t", rejected, isReverted), func(t *testing.T) {
+				c := newQuietCluster(t)
+				c.reconcileAfter(time.Minute)
+				original := c.network().Spec
+
+				c.rejected = rejected
+				if rejected == genesis { // no StatefulSet is written without it
+					c.remove(rejected, &corev1.ConfigMap{})
+				}
+				c.edit(changeImage)
+				c.reconcile()
+				if isReverted {
+					c.edit(func(spec *v1alpha1.PosNetworkSpec) { *spec = original })
+				}
+
+				validators := []string{"a", "b", "c", "d"}
+				c.poll(1, validators...)
+				for _, name := range validators {
+					c.polledNode(name).Issue = name + " does not respond"
+				}
+				c.reconcile()
+
+				got := meta.FindStatusCondition(c.network().Status.Conditions, v1alpha1.ConditionQuorumLost)
+				if isUnreachable := strings.Contains(got.Message, "d does not respond"); isUnreachable != (rejected != "") {
+					t.Errorf("the status has %+v", got)
+				}
+			})
 		}
 	}
 }

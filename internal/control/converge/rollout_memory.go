@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -84,6 +85,12 @@ func (e *endingPods) update(s *State, released, moved []string) {
 			(*e)[podID(v)] = s.Time.Add(maxViewLag)
 		}
 	}
+}
+
+// ForgetRelease is for a driver that could not give a released validator its template. The pod then leaves
+// Actions.Ending. The loop itself still expects its end, because the write may have succeeded.
+func (m *Memory) ForgetRelease(name string) {
+	maps.DeleteFunc(m.changedPods, func(id string, _ time.Time) bool { return strings.HasPrefix(id, name+"/") })
 }
 
 func (e endingPods) has(v Validator) bool {
