@@ -3,8 +3,6 @@ package client
 import (
 	"context"
 	"fmt"
-	"maps"
-	"sync"
 
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -27,126 +25,113 @@ func (e *FundsError) Error() string {
 	return text
 }
 
-// signerState is shared by the running submissions of one key.
-type signerState struct {
-	users int               // guarded by signerTable.mu
-	turn  semaphore         // held from reading a nonce until the node has the record; guards costs
-	costs map[uint64]uint64 // tokens by nonce; without it, each concurrent submission would read the pool
+// budget is what a key can still sign: its account as a node has reported it, and the effect of the records since.
+// The zero value knows nothing.
+type budget struct {
+	conn    *connection // another node, or this one after a restart, can have another pool
+	account message.Balance
+
+	nonce  uint64 // of the next record
+	tokens uint64 // at least so many are left after the records with lower nonces
+
+	// isTentative means that tokens holds only until the next block: it counts on income in the pool, or a part
+	// of the pool was not visible.
+	isTentative bool
 }
 
-// signerTable has the keys with running submissions.
-type signerTable struct {
-	mu    sync.Mutex
-	byKey map[types.PublicKey]*signerState
-}
-
-func (t *signerTable) join(key types.PublicKey) *signerState {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-
-	if t.byKey == nil {
-		t.byKey = map[types.PublicKey]*signerState{}
+// available returns what the next record can spend. With countsIncome, that includes what records in the pool pay to the account.
+func (b *budget) available(countsIncome bool) uint64 {
+	if countsIncome {
+		return b.tokens
 	}
-	if t.byKey[key] == nil {
-		t.byKey[key] = &signerState{turn: make(semaphore, 1), costs: map[uint64]uint64{}}
-	}
-
-	t.byKey[key].users++
-	return t.byKey[key]
+	return min(b.tokens, b.account.Balance)
 }
 
-func (t *signerTable) leave(key types.PublicKey) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
+func (b *budget) spend(r *types.Record) {
+	b.nonce++
+	b.tokens -= min(b.tokens, cost(r))
+}
 
-	t.byKey[key].users--
-	if t.byKey[key].users == 0 {
-		delete(t.byKey, key)
+// renew takes in a new state of the account. It keeps the tokens if the pool ends with the last record that they count.
+// A block does not change them: it only moves costs from the pool to the balance.
+func (b *budget) renew(c *connection, account message.Balance) {
+	old := *b
+	*b = budget{conn: c, account: account, nonce: account.PendingNonce}
+
+	switch {
+	case account.PendingNonce == account.Nonce:
+		b.tokens = account.Balance
+	case old.conn != c || old.nonce != account.PendingNonce: // only the pool can tell
+	case !old.isTentative:
+		b.tokens = min(old.tokens, account.Balance)
+	case old.account.Head == account.Head:
+		b.tokens, b.isTentative = old.tokens, true
 	}
 }
 
 // maxFundsReads limits how often balance and pool are read when a block comes between the two requests.
 const maxFundsReads = 3
 
-// checkFunds returns the state of an account, or a *FundsError. It only saves time: an overdraft that it misses is
-// dropped and canceled, and the later nonces wait for that.
-//
-// With countsIncome, the record may spend what records in the pool pay to the account.
-func (s *signerState) checkFunds(
-	ctx context.Context, c *Client, account types.Account, amount uint64, countsIncome bool,
-) (message.Balance, error) {
+// checkFunds renews the budget, and returns a *FundsError if it lacks an amount. That only saves time: an overdraft that it
+// misses is dropped and canceled, and the later nonces wait for that.
+func (b *budget) checkFunds(ctx context.Context, c *connection, account types.Account, amount uint64, countsIncome bool) error {
 	for reads := 1; ; reads++ {
-		b, err := c.Balance(ctx, account)
+		state, err := c.Balance(ctx, account)
 		if err != nil {
-			return b, err
+			return err
 		}
 
-		maps.DeleteFunc(s.costs, func(nonce, _ uint64) bool { return nonce < b.Nonce || nonce >= b.PendingNonce })
-		if amount <= s.knownFunds(b) {
-			return b, nil
+		b.renew(c, state)
+		if amount <= b.available(countsIncome) {
+			return nil
 		}
 
-		available := b.Balance
-		if b.PendingNonce > b.Nonce || countsIncome {
+		if state.PendingNonce > state.Nonce || countsIncome {
 			pool, err := c.Pool(ctx, PoolArgs{Limit: message.MaxPool})
 			if err != nil {
-				return b, err
+				return err
 			}
 
-			left, nonce := s.applyPending(b, pool.Pool)
-			lacksOwnRecords := nonce < b.PendingNonce && pool.More == 0 && reads < maxFundsReads
-			mayLackIncome := countsIncome && left < amount && reads == 1
+			isComplete := b.applyPool(pool.Pool)
+			lacksOwnRecords := !isComplete && pool.More == 0 && reads < maxFundsReads
+			mayLackIncome := countsIncome && b.tokens < amount && reads == 1
 			if lacksOwnRecords || mayLackIncome { // a block may have taken them from the pool
+				*b = budget{}
 				continue
 			}
-
-			available = left
-			if !countsIncome {
-				available = min(left, b.Balance)
-			}
 		}
 
-		if available < amount {
-			return b, &FundsError{Account: account, Amount: amount, Balance: b.Balance, Available: available}
+		if available := b.available(countsIncome); available < amount {
+			return &FundsError{Account: account, Amount: amount, Balance: state.Balance, Available: available}
 		}
-		return b, nil
+		return nil
 	}
 }
 
-// knownFunds returns the tokens that the pending records leave, or 0 if one of them is unknown.
-func (s *signerState) knownFunds(b message.Balance) uint64 {
-	if uint64(len(s.costs)) != b.PendingNonce-b.Nonce {
-		return 0
-	}
-
-	tokens := b.Balance
-	for _, spent := range s.costs {
-		tokens -= min(tokens, spent)
-	}
-
-	return tokens
-}
-
-// applyPending returns the tokens and the next nonce of an account after the records of a pool, and notes their costs.
-func (s *signerState) applyPending(b message.Balance, pool []message.Item) (tokens, nonce uint64) {
-	tokens = b.Balance
-	nonce = b.Nonce
+// applyPool sets the tokens to those after the records of a pool. It reports whether that has all pending records of the account.
+func (b *budget) applyPool(pool []message.Item) (isComplete bool) {
+	own := b.account.Account
+	nonce := b.account.Nonce
+	hasIncome := false
+	b.tokens = b.account.Balance
 
 	for _, r := range pool {
 		switch {
 		case r.Record == nil:
-		case r.Sender == b.Account && r.Nonce == nonce && nonce < b.PendingNonce:
-			s.costs[nonce] = cost(r.Record)
-			if s.costs[nonce] <= tokens {
-				tokens -= s.costs[nonce]
+		case r.Sender == own && r.Nonce == nonce && nonce < b.nonce:
+			if spent := cost(r.Record); spent <= b.tokens {
+				b.tokens -= spent
 			}
 			nonce++
-		case r.Type == types.Transfer && r.Sender != b.Account && r.Receiver == b.Account:
-			tokens = min(tokens+r.Amount, types.MaxAmount)
+		case r.Type == types.Transfer && r.Sender != own && r.Receiver == own:
+			b.tokens = min(b.tokens+r.Amount, types.MaxAmount)
+			hasIncome = true
 		}
 	}
 
-	return tokens, nonce
+	isComplete = nonce == b.nonce
+	b.isTentative = hasIncome || !isComplete
+	return isComplete
 }
 
 // requiredTokens returns the balance that the sender of a record needs.

@@ -172,6 +172,11 @@ func (n *Network) attempt(ctx context.Context, f func(context.Context, *connecti
 		return !errors.Is(err, ErrOtherNetwork) && !errors.Is(err, ErrClosed), err
 	}
 
+	return c.attempt(ctx, f)
+}
+
+// attempt is Network.attempt on this connection.
+func (c *connection) attempt(ctx context.Context, f func(context.Context, *connection) error) (retry bool, err error) {
 	if ctx.Err() != nil { // the connection can be younger than the end of the call, and have another history
 		return true, ctx.Err()
 	}

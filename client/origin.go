@@ -5,7 +5,7 @@ import (
 	"sync"
 )
 
-// origin ties a call to the history on which it began: that of the first response to one of its own requests.
+// origin ties a call to the history on which it began: that of the first response to a request made for it.
 // The count that the Network knows at the start would not do. Just after a revert, it is still that of the old history.
 type origin struct {
 	reverts uint32
@@ -21,15 +21,6 @@ func (o *origin) confirm(c *Client) {
 
 // isAbandoned reports whether a connection has a later history.
 func (o *origin) isAbandoned(c *Client) bool { return o.isKnown && c.reverts.Load() > o.reverts }
-
-// probe makes a request only to learn the history.
-func (o *origin) probe(ctx context.Context, c *connection) error {
-	_, err := c.Status(ctx)
-	if err == nil {
-		o.confirm(c.Client)
-	}
-	return err
-}
 
 // paymentTable has the running calls that send records.
 type paymentTable struct {

@@ -45,7 +45,7 @@ func (s *submission) recoverSigned(ctx context.Context, c *connection, found mes
 		return s.undecidedError()
 	}
 
-	return s.useNonce(ctx, c, balance.PendingNonce)
+	return useNonce(ctx, c, NewAccount(*s.options.Key, s.network.ID(), balance.PendingNonce))
 }
 
 // recoverUnsigned is like recoverSigned for a record without a nonce. Only its expiry settles it.
@@ -169,13 +169,11 @@ func (s *submission) closeGap(ctx context.Context, c *connection) error {
 		return nil
 	}
 
-	return s.useNonce(ctx, c, balance.PendingNonce)
+	return useNonce(ctx, c, NewAccount(*s.options.Key, s.network.ID(), balance.PendingNonce))
 }
 
-// useNonce sends a record without an effect. A reading is valid on every network, and needs no tokens.
-func (s *submission) useNonce(ctx context.Context, c *connection, nonce uint64) error {
-	account := NewAccount(*s.options.Key, s.network.ID(), nonce)
-
+// useNonce sends the next record of an account, without an effect. A reading is valid on every network, and needs no tokens.
+func useNonce(ctx context.Context, c *connection, account *Account) error {
 	err := c.Merge(ctx, account.Sign(&types.Record{Type: types.Reading, Sender: account.Address()}))
 	if isNonceError(err) {
 		return nil // another record serves the purpose

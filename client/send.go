@@ -78,6 +78,10 @@ func (n *Network) Mint(ctx context.Context, receiver types.Account, amount uint6
 // replace records with lower nonces that are missing for a second. An unsigned record cannot be canceled: if a node
 // drops it, the outcome is Unknown, because another node may include it for two hours.
 //
+// Concurrent calls with one key sign in turn, and their records share requests, unless NetworkOptions.Verify is set.
+// If a node rejects one of them, a reading takes its nonce, and the others are not affected. A call that ends after
+// OnPending does not take its record back: the outcome is Unknown.
+//
 // If the connection breaks or the node reports no quorum, Send continues on the next node. If pending records leave
 // the sender too few tokens, the outcome is Dropped, and nothing is sent.
 func (n *Network) Send(ctx context.Context, record *types.Record, o SendOptions) (Outcome, error) {
