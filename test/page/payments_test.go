@@ -86,6 +86,27 @@ func TestTabFollowsPaymentOfClosedTab(t *testing.T) {
 	w.watcher.awaitText(`\s970 tokens.*→ dev1\s+30\s+✓\s*In the pool\s+✓\s*Final`)
 }
 
+// A page that Back takes from the browser's cache has missed the events of the storage.
+func TestCachedTabLearnsOfPayments(t *testing.T) {
+	t.Parallel()
+
+	w := openWalletTabs(t)
+	w.sender.open("about:blank")
+	p := w.watcher
+
+	// A tab gets no events for its own writes either.
+	var payment [2]string
+	p.must(`return Object.entries(localStorage).find(([name]) => name.startsWith("posnet/payment/"))`, &payment)
+	p.must(fmt.Sprintf(`localStorage.removeItem(%q)`, payment[0]), nil)
+	p.reload()
+	p.awaitText(`\s1,000 tokens`)
+	p.must(fmt.Sprintf(`localStorage.setItem(%q, %q)`, payment[0], payment[1]), nil)
+	p.assertNoText("From the faucet")
+
+	p.must(`dispatchEvent(new PageTransitionEvent("pageshow", { persisted: true }))`, nil)
+	p.awaitText("From the faucet")
+}
+
 // After a shutdown, its warning sends the user to the wallet. Whatever the user does there, the payment counts once.
 func TestLostPaymentIsPaidOnce(t *testing.T) {
 	t.Parallel()

@@ -70,11 +70,15 @@ function convertOldList() {
   localStorage.removeItem(oldListName);
 }
 
-addEventListener("storage", ({ key }) => key?.startsWith(prefix) && read(key));
-
-try {
-  convertOldList();
-  Object.keys(localStorage).filter((name) => name.startsWith(prefix)).forEach(read);
-} catch {
-  // The browser stores nothing.
+function readAll() {
+  try {
+    convertOldList();
+    Object.keys(localStorage).filter((name) => name.startsWith(prefix)).forEach(read);
+  } catch {
+    // The browser stores nothing.
+  }
 }
+
+addEventListener("storage", ({ key }) => key?.startsWith(prefix) && read(key));
+addEventListener("pageshow", ({ persisted }) => persisted && readAll()); // a page in the browser's cache gets no events
+readAll();
