@@ -21,7 +21,8 @@ func TestTabsShareOneGuest(t *testing.T) {
 
 	first, second, d := openJoinTwice(t)
 	first.fill("balance", "100")
-	first.singleClick(first.locate("Enter the draw"))
+	first.countActions()
+	first.doubleClick("Enter the draw", ownGuest)
 	name := first.awaitText(ownGuest)[1]
 	second.awaitText("You are in the draw.*" + name)
 

@@ -233,7 +233,9 @@ func TestContinueLosesNoDraws(t *testing.T) {
 	p.resize(screens[0])
 	p.open(d.url())
 	first := d.enter(100, 10)
-	p.singleClick(p.locate("Keep result"))
+	p.awaitText("Keep result")
+	p.countActions()
+	p.doubleClick("Keep result", "Kept at block")
 	kept := d.checkResult(p)
 
 	d.play(15)

@@ -8,20 +8,28 @@ import (
 	"github.com/posnet/posnet/posnettest"
 )
 
-func TestPageFollowsRevert(t *testing.T) {
-	t.Parallel()
+// startRevertible runs a network with the real program, and returns it with the address of its page.
+func startRevertible(t *testing.T, options ...posnettest.Option) (network *posnettest.Network, page string) {
+	t.Helper()
 
-	p := newTab(t)
 	program, err := programtest.Build(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
-	network := posnettest.Start(t, posnettest.Program(program), posnettest.Spec("builder: {when: manual}"))
+	network = posnettest.Start(t, append(options, posnettest.Program(program))...)
+
+	return network, strings.TrimSuffix(strings.Replace(network.URLs[0], "ws:", "http:", 1), "ws")
+}
+
+func TestPageFollowsRevert(t *testing.T) {
+	t.Parallel()
+
+	p := newTab(t)
+	network, page := startRevertible(t, posnettest.Spec("builder: {when: manual}"))
 	network.Mine(2)
 	saved := network.Checkpoint()
 	network.Mine(5)
 
-	page := strings.TrimSuffix(strings.Replace(network.URLs[0], "ws:", "http:", 1), "ws")
 	p.open(page)
 	p.awaitText(`Height\s+7\s`)
 	p.click("Get tokens")
@@ -71,4 +79,30 @@ func TestPageFollowsRevert(t *testing.T) {
 	network.Revert(funded)
 	p.awaitText(`at height 7:.*\s1,000 tokens.*From the faucet.*✓\s*Final`)
 	p.assert("the later record is gone", `document.querySelectorAll(".sent").length === 1`)
+}
+
+// A result would count discarded blocks, and the node has forgotten the guest.
+func TestRevertVoidsResultAndGuest(t *testing.T) {
+	t.Parallel()
+
+	projector, phone := newTab(t), newTab(t)
+	network, page := startRevertible(t, posnettest.Sample("classroom"), posnettest.Spec("validators: [{name: alice, stake: 1}]"))
+	network.Mine(1)
+	saved := network.Checkpoint()
+
+	phone.open(page + "#/join")
+	phone.click("Enter the draw")
+	phone.awaitText(ownGuest)
+	projector.open(page)
+	projector.click("Keep result")
+	projector.awaitText("Kept at block")
+
+	network.Revert(saved)
+	phone.awaitText("Enter the draw")
+	projector.awaitText("went back to checkpoint")
+	projector.assertNoText("Wins by balance")
+
+	phone.click("Enter the draw")
+	projector.awaitText(`Wins by balance.*Keep result`)
+	projector.assert("only the new guest counts", `document.querySelectorAll(".guests li").length === 1`)
 }
