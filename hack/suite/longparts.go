@@ -37,6 +37,7 @@ var searchParts = []longPart{
 	{name: "cluster-model", args: "cluster-model SEEDS=8" + longTimeout},
 	{name: "careless-user", args: "careless-user SEEDS=12" + longTimeout},
 	{name: "random-user", args: "random-user SEEDS=18" + longTimeout},
+	{name: "random-visitor", args: "random-visitor SEEDS=6" + longTimeout},
 	{name: "crash", args: "crash ROUNDS=40" + longTimeout},
 	{name: "linear", args: "linear ROUNDS=30" + longTimeout},
 	{name: "defects", args: "defects RUNS=1 STOCK_RUNS=1" + longTimeout},

@@ -77,7 +77,7 @@ export function CursorPager({ state, isLive, newer, older, filter, children }) {
     </button>`;
 
   return html`
-    <div class="pager">
+    <div class="pager" aria-busy=${state.isLoading}>
       ${children}
       <span class="actions">
         ${button("newest", isLive ? undefined : { place: {} })}
