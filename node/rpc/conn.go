@@ -35,6 +35,7 @@ type conn struct {
 	queryWeight int64               // of each response that can be long; the others have 1
 	merges      sync.WaitGroup
 	limiter     *rate.Limiter
+	isEvicted   atomic.Bool // a quota has given its share to another client
 
 	events, eventBytes atomic.Int64      // not yet sent; the bytes of streams count in Server.streamQuota
 	poolSize           *message.PoolSize // of the last event, nil before the first; guarded by hub.mu
@@ -50,6 +51,10 @@ type conn struct {
 // closeTimeout is how long the server reads from a connection after sending a close frame. It lets
 // the close reason reach a client that is busy sending.
 const closeTimeout = time.Second
+
+// evictionTimeout is how long a pending write to an evicted client may take. Its response stays in memory
+// meanwhile, outside the quota. A client at the minimum speed can still finish a chunk, and gets the reason.
+const evictionTimeout = time.Second * progressBytes / minReadBytesPerSecond
 
 // maxCloseReasonBytes limits a reason, including an ellipsis, to the 123 bytes of a close frame
 // (RFC 6455, section 5.5).
@@ -81,7 +86,10 @@ func newConn(
 
 	c.conn = c
 	c.streams = map[message.Topic]context.CancelFunc{}
-	c.evict = func(reason string) { c.closeWithReason(websocket.ClosePolicyViolation, reason) }
+	c.evict = func(reason string) {
+		c.isEvicted.Store(true)
+		c.closeWithReason(websocket.ClosePolicyViolation, reason)
+	}
 	under.IdleTimeout = s.options.IdleTimeout
 	ws.SetPingHandler(c.pong)
 	return c
@@ -106,8 +114,7 @@ func (c *conn) serve() {
 		c.cancel(c.write())
 		c.sendClose(readerDone)
 	}()
-	// Unblock a pending write when the connection ends.
-	stop := context.AfterFunc(c.ctx, func() { _ = c.corkConn.SetWriteDeadline(time.Now().Add(closeTimeout)) })
+	stop := context.AfterFunc(c.ctx, c.limitPendingWrite)
 	defer stop()
 
 	// Subscriptions and the guest must also end if an operation panics.
@@ -121,6 +128,15 @@ func (c *conn) serve() {
 	}()
 
 	c.read()
+}
+
+// limitPendingWrite unblocks the writer soon after the connection has ended.
+func (c *conn) limitPendingWrite() {
+	timeout := closeTimeout
+	if c.isEvicted.Load() {
+		timeout = evictionTimeout
+	}
+	_ = c.corkConn.SetWriteDeadline(time.Now().Add(timeout)) // the write returns the error
 }
 
 // closeWithReason closes the connection. Only the first reason is sent.

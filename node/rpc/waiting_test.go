@@ -23,7 +23,8 @@ import (
 // unblock is closed.
 type copyingBackend struct {
 	*fakeBackend
-	unblock chan struct{}
+	unblock       chan struct{}
+	fairnessBytes int
 }
 
 func (c copyingBackend) Block(ctx context.Context, height uint64) (*types.Block, *types.Certificate, error) {
@@ -35,7 +36,7 @@ func (c copyingBackend) Block(ctx context.Context, height uint64) (*types.Block,
 }
 
 func (c copyingBackend) Fairness(context.Context) (message.Fairness, error) {
-	return message.Fairness{Participants: []message.ParticipantStats{{Name: strings.Repeat("n", 400<<10)}}}, nil
+	return message.Fairness{Participants: []message.ParticipantStats{{Name: strings.Repeat("n", c.fairnessBytes)}}}, nil
 }
 
 func (c copyingBackend) Rounds(uint64) message.Rounds {
@@ -90,7 +91,7 @@ func checkWaitingRequests(t *testing.T, f *fakeBackend, request string) {
 		maxGrowth = 6 << 20 // a copy of the result for each client takes more than 8 MiB
 	)
 
-	backend := copyingBackend{f, make(chan struct{})}
+	backend := copyingBackend{fakeBackend: f, unblock: make(chan struct{}), fairnessBytes: 400 << 10}
 	f.changed = make(chan struct{}) // a channel belongs to one virtual test
 	address := serve(t, backend, rpc.Options{QueueTimeout: 3 * time.Second})
 	last := connect(t, address)
@@ -120,6 +121,27 @@ func checkWaitingRequests(t *testing.T, f *fakeBackend, request string) {
 	if got := last.receive(); got != want || !strings.HasPrefix(got, `{"status":200`) {
 		t.Errorf("after the wait, the response is %.200s", got)
 	}
+}
+
+// The response of an evicted reader does not count toward the quota, so it must not stay in memory for long.
+func TestEvictedReadersHoldNoMemory(t *testing.T) {
+	suitetest.Long(t)
+	const quota, readers = 2 * message.MaxResponseBytes, 16
+
+	virtualtest.Test(t, func(t *testing.T) {
+		address := serve(t, copyingBackend{fakeBackend: newFakeBackend(), fairnessBytes: quota/readers - 1000}, rpc.Options{})
+		before := liveHeap()
+
+		for _, pause := range []time.Duration{2 * time.Second, 300 * time.Millisecond} { // the second group evicts the first
+			for range readers {
+				connect(t, address).send(`{"op":"fairness"}`)
+			}
+			time.Sleep(pause)
+		}
+		if growth := liveHeap() - before; growth > quota*5/4 {
+			t.Errorf("the readers hold %d MiB", growth>>20)
+		}
+	})
 }
 
 // processMemory returns what the Go runtime has taken from the system and not returned.
