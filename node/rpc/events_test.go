@@ -9,7 +9,7 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// encodeBlockEvent must have the same result as encoding/json.
+// Blocks in events and responses must have the same result as encoding/json.
 func TestEncodeBlockEvent(t *testing.T) {
 	key := types.NewPrivateKey([32]byte{7})
 	network := types.Hash{1}
@@ -33,6 +33,15 @@ func TestEncodeBlockEvent(t *testing.T) {
 		got, err := encodeBlockEvent(shown)
 		if err != nil || string(got) != string(want) {
 			t.Fatalf("the event is %s, %v, want %s", got, err, want)
+		}
+
+		list := message.Blocks{Blocks: []message.Block{shown, {}, {Items: []message.Item{}}, shown}}
+		for _, result := range []any{shown, list} {
+			want, _ := encodeResponse(200, "OK", &result, []byte(`{"items":[]}`)) // a pointer keeps its items
+			got, err := encodeResponse(200, "OK", result, []byte(`{"items":[]}`))
+			if err != nil || string(got) != string(want) {
+				t.Fatalf("the response is %s, %v, want %s", got, err, want)
+			}
 		}
 	})
 }

@@ -36,8 +36,15 @@ func (r response) chunks() [][]byte {
 func encodeResponse(status int, text string, result any, id []byte) ([]byte, error) {
 	b := beginResponse(status, text)
 	b.WriteString(`,"response":`)
-	err := encode(b, result)
-	return appendID(b.Bytes(), id), err
+
+	result, items := detachItems(result)
+	if err := encode(b, result); err != nil {
+		return nil, err
+	}
+	if len(items) == 0 {
+		return appendID(b.Bytes(), id), nil
+	}
+	return insertItems(appendID(b.Bytes(), id), items, itemsBytes(items)), nil
 }
 
 func encodeError(e *message.Error, id []byte) []byte {
@@ -110,24 +117,12 @@ func encodeEvent(e message.Event) ([]byte, error) {
 	return b.Bytes(), err
 }
 
-// encodeBlockEvent encodes a block without its items and inserts these afterwards. encoding/json
-// would parse each item again, which takes longer than the rest together.
 func encodeBlockEvent(b message.Block) ([]byte, error) {
-	const none = `"items":[]` // cannot occur in a string, where quotes are escaped
-	items := b.Items
-	b.Items = []message.Item{}
+	estimate := len(b.Items) * eventItemBytes
+	items := takeItems(&b, nil)
 	frame, err := encodeEvent(message.Event{Topic: message.TopicBlocks, Block: &b})
-	if err != nil || len(items) == 0 {
-		return frame, err
+	if err != nil {
+		return nil, err
 	}
-	head, tail, _ := bytes.Cut(frame, []byte(none))
-	out := append(make([]byte, 0, len(frame)+len(items)*eventItemBytes), head...)
-	out = append(out, none[:len(none)-1]...)
-	for i, item := range items {
-		if i > 0 {
-			out = append(out, ',')
-		}
-		out = item.AppendJSON(out)
-	}
-	return append(append(out, ']'), tail...), nil
+	return insertItems(frame, items, estimate), nil
 }
