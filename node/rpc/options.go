@@ -88,8 +88,8 @@ const (
 	// Only lists and records with much data exceed it.
 	maxSmallResponseBytes = 8 << 10
 	// maxLargeResponseBytes is the total size of large responses not yet sent, over all
-	// connections. It is twice the maximum size of one.
-	maxLargeResponseBytes = 2 * message.MaxResponseBytes
+	// connections. The largest one fits, and so do two blocks of the largest size. Garbage collection doubles it.
+	maxLargeResponseBytes = message.MaxResponseBytes
 	// maxWaitingResponseBytes is the total size of large responses that wait for a list slot. Beyond it,
 	// a response is computed twice.
 	maxWaitingResponseBytes = 4 << 20

@@ -126,7 +126,7 @@ func checkWaitingRequests(t *testing.T, f *fakeBackend, request string) {
 // The response of an evicted reader does not count toward the quota, so it must not stay in memory for long.
 func TestEvictedReadersHoldNoMemory(t *testing.T) {
 	suitetest.Long(t)
-	const quota, readers = 2 * message.MaxResponseBytes, 16
+	const quota, readers = message.MaxResponseBytes, 16
 
 	virtualtest.Test(t, func(t *testing.T) {
 		address := serve(t, copyingBackend{fakeBackend: newFakeBackend(), fairnessBytes: quota/readers - 1000}, rpc.Options{})
@@ -168,10 +168,11 @@ func TestFloodOfBlockReaders(t *testing.T) {
 	}
 	for _, c := range flood {
 		c.send(`{"op":"blocks"}`)
+		c.send(`{"op":"block","args":{"height":1}}`) // after the first has timed out
 	}
 
 	growthMiB := 0
-	for range 100 { // longer than a request waits
+	for range 100 { // as long as both requests wait
 		time.Sleep(100 * time.Millisecond)
 		if growthMiB = max(growthMiB, (processMemory()-before)>>20); growthMiB > maxGrowthMiB {
 			t.Fatalf("the process has grown by %d MiB", growthMiB)
