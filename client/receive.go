@@ -11,6 +11,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
+	"github.com/posnet/posnet/internal/basics/jsonscan"
 	"github.com/posnet/posnet/internal/nodeaccess/transport"
 	"github.com/posnet/posnet/node/rpc/message"
 )
@@ -21,6 +22,10 @@ const eventPrefix = `{"topic":`
 // maxReusedReads times Options.ReadBuffer is the maximum size of a receive buffer that is reused:
 // 256 KiB by default.
 const maxReusedReads = 16
+
+// maxListItems limits all lists of a frame together, because each item can allocate a whole struct. The longest list
+// that posnet writes has the 350,000 accounts of a snapshot, in a genesis.
+const maxListItems = 500_000
 
 // read handles received frames until the connection ends.
 func (c *Client) read() {
@@ -48,13 +53,17 @@ func (c *Client) read() {
 // read reads a frame, or returns ErrTooLarge.
 func (l *Limits) read(text *bytes.Buffer, r io.Reader) error {
 	n, err := text.ReadFrom(io.LimitReader(r, int64(l.Bytes)+1))
+	values := bytes.Count(text.Bytes(), []byte(","))
+
 	switch {
 	case err != nil:
 		return err
 	case n > int64(l.Bytes):
 		return fmt.Errorf("%w: more than %d bytes", ErrTooLarge, l.Bytes)
-	case l.Values > 0 && bytes.Count(text.Bytes(), []byte(",")) >= l.Values:
+	case values >= l.Values:
 		return fmt.Errorf("%w: more than %d values", ErrTooLarge, l.Values)
+	case values >= maxListItems && jsonscan.CountItems(text.Bytes()) > maxListItems:
+		return fmt.Errorf("%w: more than %d items in its lists", ErrTooLarge, maxListItems)
 	}
 	return nil
 }
@@ -86,6 +95,9 @@ func (c *Client) receive(text []byte) error {
 	}
 	if a.Topic != "" {
 		return errors.New("the node sent an invalid event: topic is not the first field")
+	}
+	if !isFromNode(&a) {
+		return fmt.Errorf("the node sent an invalid response: status %d, %s", a.Status, transport.SanitizeText(a.Error))
 	}
 	onResponse := c.takeRequest(&a)
 	if onResponse == nil {
@@ -120,23 +132,6 @@ func (c *Client) takeRequest(a *message.Response) responseFunc {
 	delete(c.pending, id)
 
 	return r.onResponse
-}
-
-// hasContent reports whether an event has the field of its topic, which readers use without a check.
-func hasContent(e *message.Event) bool {
-	switch e.Topic {
-	case message.TopicBlocks:
-		return e.Block != nil
-	case message.TopicWinners:
-		return e.Winner != nil
-	case message.TopicPool:
-		return e.Pool != nil
-	case message.TopicRecords:
-		return e.Records != nil && checkRecords(e.Records.Records) == nil
-	case message.TopicEvents:
-		return e.Events != nil
-	}
-	return false
 }
 
 // forward passes a frame to a follower. The node sends a stream at the pace of its reader, so a full buffer

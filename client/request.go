@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"strconv"
 
-	"github.com/posnet/posnet/internal/nodeaccess/transport"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -29,11 +28,11 @@ func (c *Client) Do(ctx context.Context, op message.Op, args, into any) error {
 	case <-ctx.Done():
 		return ctx.Err()
 	case r := <-got:
-		if r.err != nil || into == nil || r.response.Response == nil {
+		if r.err != nil || into == nil {
 			return r.err
 		}
-		if err := json.Unmarshal(r.response.Response, into); err != nil {
-			return fmt.Errorf("the node sent an invalid response to %q: %s", op, transport.SanitizeText(err.Error()))
+		if err := decodeResult(r.response, into); err != nil {
+			return invalidResponse(op, err)
 		}
 		return nil
 	}

@@ -165,7 +165,7 @@ func (f *fakeNode) respond(op message.Op, args []byte) (response message.Respons
 	case f.rejection.Status != 0:
 		return f.rejection, nil
 	case op == message.OpMine:
-		err = f.acceptOrder(args)
+		result, err = message.MiningStatus{Head: f.status.Height}, f.acceptOrder(args)
 	case op == message.OpMerge:
 		err = f.acceptRecords(args)
 	}
