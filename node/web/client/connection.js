@@ -2,11 +2,12 @@
 /** @import * as api from "./client.js" */
 import { expandName, parseKey } from "./accounts.js";
 import { checkSignal, lowerHex, maxRequestBytes, timeoutError } from "./arguments.js";
-import { ConnectionError, RejectedError, isHeldByNonce, maxDelay } from "./failover.js";
+import { ConnectionError, RejectedError, isHeldByNonce, maxDelay, messageOf } from "./failover.js";
 import {
   GENESIS, VerificationError, certifiedStake, draw, headerHash, isKeyed, isQuorum, networkId, placeOf, recordId,
   signRecord, verifyPath, verifyProof,
 } from "./protocol.js";
+import { isResultOf, parseFrame } from "./responses.js";
 import { fillNonce } from "./submission.js";
 import { newTransfer } from "./transfers.js";
 import { ValidatorSets, handoversBelow } from "./validatorsets.js";
@@ -125,6 +126,7 @@ export class Client {
   #socket;
   #waiting = new Map();
   #lastId = 0;
+  #endMessage = "the connection has ended";
   /** @type {Promise<unknown>} */
   #lastSend = Promise.resolve();
   /** @type {Map<string | undefined, api.Key | undefined>} */
@@ -142,23 +144,43 @@ export class Client {
     /** @type {Promise<string>} */
     this.closed = new Promise((resolve) => {
       socket.onclose = (/** @type {{ reason: string }} */ event) => {
-        for (const { reject } of this.#waiting.values()) reject(new ConnectionError("the connection has ended"));
+        for (const { reject } of this.#waiting.values()) reject(new ConnectionError(this.#endMessage));
         this.#waiting.clear();
         resolve(event.reason);
       };
     });
 
     socket.onmessage = ({ data }) => {
-      const message = JSON.parse(data);
-      if (message.topic) this.onevent(message);
+      let event;
+      try {
+        event = this.#receive(data);
+      } catch (error) {
+        this.#endMessage = `the server sent an invalid response: ${messageOf(error)}`;
+        this.close();
+      }
 
-      const request = this.#waiting.get(message.id);
-      if (!request) return;
-      this.#waiting.delete(message.id);
-
-      if (message.status >= 300) request.reject(new RejectedError(message.status, message.error, message.reason));
-      else request.resolve(request.raw ? data : message.response);
+      if (event) this.onevent(event);
     };
+  }
+
+  /**
+   * Passes a response to its request, or returns an event. It throws if the frame is neither.
+   * @param {unknown} data
+   */
+  #receive(data) {
+    const frame = parseFrame(data);
+    if (frame.topic !== undefined) return /** @type {api.NodeEvent} */ (/** @type {unknown} */ (frame));
+
+    // An error has no id if the node has not parsed the request. Responses are ordered, so that is the oldest one.
+    const id = frame.id ?? this.#waiting.keys().next().value;
+    const request = this.#waiting.get(id);
+    if (!request) throw new Error("it belongs to no request");
+
+    if (frame.status >= 400) request.reject(new RejectedError(frame.status, frame.error, frame.reason));
+    else if (isResultOf(request, frame.response)) request.resolve(request.raw ? data : frame.response);
+    else throw new Error(`it is not a result of ${request.op}`);
+
+    this.#waiting.delete(id);
   }
 
   close() {
@@ -181,11 +203,11 @@ export class Client {
   call(op, args = {}, raw = /** @type {Raw} */ (false)) {
     const id = ++this.#lastId;
     return new Promise((resolve, reject) => {
-      if (this.#socket.readyState !== WebSocket.OPEN) return reject(new ConnectionError("the connection has ended"));
+      if (this.#socket.readyState !== WebSocket.OPEN) return reject(new ConnectionError(this.#endMessage));
       if (args?.account) args = { ...args, account: expandName(args.account) };
 
       const text = encodeRequest(op, args, id);
-      this.#waiting.set(id, { resolve, reject, raw });
+      this.#waiting.set(id, { resolve, reject, raw, op, recordId: args?.id });
       this.#socket.send(text);
     });
   }
@@ -216,11 +238,12 @@ export class Client {
       record = signRecord({ nonce: pendingNonce, ...record }, key, networkId);
     }
 
-    const { records } = /** @type {NonNullable<api.Responses["merge"]>} */ (
-      await this.call("merge", { pool: [record], details: true })
-    );
-    check(!key || records[0].id === recordId(record), "the node accepted another record");
-    return records[0].id;
+    // An overloaded node omits the details.
+    const id = (await this.call("merge", { pool: [record], details: true }))?.records[0]?.id;
+    if (!id) throw new ConnectionError("the node has accepted the record, but has not reported its id");
+
+    check(!key || id === recordId(record), "the node accepted another record");
+    return id;
   }
 
   /**

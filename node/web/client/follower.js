@@ -243,8 +243,7 @@ function bufferBlocks(client, topic) {
     start(queue) {
       client.closed.then(() => queue.close());
       client.onevent = (event) => {
-        if (event.topic === "records") queue.enqueue(event.records);
-        if (event.topic === "events") queue.enqueue(event.events);
+        if (event.topic === topic) queue.enqueue(Reflect.get(event, topic));
         if (Number(queue.desiredSize) < 0) client.close();
       };
     },
