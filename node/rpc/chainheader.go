@@ -2,6 +2,7 @@ package rpc
 
 import (
 	"context"
+	"net/http"
 	"strconv"
 	"strings"
 
@@ -14,12 +15,21 @@ import (
 // A websocket ends with its chain. An HTTP request can be made before a reset or revert, and arrive after it.
 const chainHeader = "Posnet-Chain"
 
-// checkChain rejects a request whose chainHeader names another network, or a history that was reverted.
-func (s *Server) checkChain(ctx context.Context, header string) error {
+// confirmChain repeats a valid chainHeader in the response. That tells the client that no gateway has dropped it.
+func (s *Server) confirmChain(ctx context.Context, header string, response http.Header) error {
 	if header == "" {
 		return nil
 	}
 
+	err := s.checkChain(ctx, header)
+	if err == nil {
+		response.Set(chainHeader, header)
+	}
+	return err
+}
+
+// checkChain rejects a request whose chainHeader names another network, or a history that was reverted.
+func (s *Server) checkChain(ctx context.Context, header string) error {
 	var expected types.Hash
 	id, count, _ := strings.Cut(header, ":")
 	reverts, err := strconv.ParseUint(count, 10, 32)

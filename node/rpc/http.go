@@ -118,7 +118,7 @@ func (s *Server) handlePost(w http.ResponseWriter, post *http.Request) {
 		r, err = parsePost(post, f.data)
 	}
 	if err == nil {
-		err = s.checkChain(ctx, post.Header.Get(chainHeader))
+		err = s.confirmChain(ctx, post.Header.Get(chainHeader), w.Header())
 	}
 	var out response
 	if err == nil {

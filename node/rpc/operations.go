@@ -155,6 +155,9 @@ func runRecord(q *query) (any, error) {
 		item.WithTime = times
 		found.Record = &item
 	}
+	if !times {
+		found.Time = 0
+	}
 	return found, err
 }
 

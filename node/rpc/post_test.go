@@ -142,8 +142,12 @@ func TestPostForOneChain(t *testing.T) {
 		network.String():               http.StatusBadRequest,
 		"dev:2":                        http.StatusBadRequest,
 	} {
-		if got, text := post(t, "http://"+address+"/merge", `{"pool":[]}`, http.Header{"Posnet-Chain": {chain}}); got.StatusCode != want {
+		got, text := post(t, "http://"+address+"/merge", `{"pool":[]}`, http.Header{"Posnet-Chain": {chain}})
+		if got.StatusCode != want {
 			t.Errorf("chain %q: got %s, want status %d", chain, text, want)
+		}
+		if confirmed := got.Header.Get("Posnet-Chain"); (confirmed == chain) != (want == http.StatusAccepted) {
+			t.Errorf("chain %q: the response with status %d confirms %q", chain, want, confirmed)
 		}
 	}
 }

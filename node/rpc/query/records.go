@@ -63,7 +63,12 @@ func (r *Reader) Record(_ context.Context, id types.Hash) (message.Record, error
 	if err != nil {
 		return message.Record{}, err
 	}
-	found.Record = &item
+	header, err := r.config.Chain.BlockHeader(found.Height)
+	if err != nil {
+		return message.Record{}, err
+	}
+
+	found.Record, found.Time = &item, message.Timestamp(header.Time)
 	return found, nil
 }
 

@@ -6,7 +6,7 @@ import type { Certificate, ChainRecord, Header, SignedMessage, Validator } from 
 export type Item = ChainRecord & { t: number; prev_hash: string | null; id?: string };
 
 export type RecordState = { id: string; index: number; head: number } & (
-  | { state: "committed"; height: number; record: Item }
+  | { state: "committed"; height: number; record: Item; time?: string }
   | { state: "pooled"; reason?: string; reasonCode?: string; record: Item }
   | { state: "dropped"; reason: string; reasonCode?: string; height?: number; record?: Item }
 );
