@@ -11,7 +11,7 @@ def test_nothing_shows_a_private_key(solo: Network) -> None:
     assert key.secret not in f"{key} {[key, solo, solo.client]}"
 
     for call in [
-        lambda: Key(key.secret + " "),
+        lambda: Key(key.secret + "0"),
         lambda: solo.wait_event(account=key, timeout=0.1),
         lambda: solo.client.transfer(key.secret, "dev1", 1),
         lambda: solo.client.transfer("dev0", vars(key), 1),

@@ -29,6 +29,7 @@ class Key:
     def __init__(self, secret: str) -> None:
         __tracebackhide__ = True  # pytest would print the argument
 
+        secret = secret.strip() if isinstance(secret, str) else secret  # posnet key export writes a line
         if not _HEX_KEY.fullmatch(secret):
             raise ValueError("the secret of a key must be 64 hex digits")
 

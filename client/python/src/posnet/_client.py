@@ -232,11 +232,7 @@ class Client:
         if op == "merge":
             raise ValueError("call repeats its request, so a merge could pay twice: use transfer or mint")
 
-        def attempt() -> JSON:
-            self._node.status()
-            return self._node.request(op, **args)
-
-        return retry(attempt, self.timeout)
+        return retry(lambda: self._node.read(op, **args), self.timeout)
 
     def status(self) -> JSON:
         """Returns the state of the node and its chain."""

@@ -16,6 +16,7 @@ from contextlib import suppress
 from urllib.parse import SplitResult, urlsplit
 
 from ._clock import monotonic
+from ._http import CHAIN_HEADER, LimitedResponse, Reply
 
 # Seconds for which a connection is reused. This is far below a node's idle timeout, which could cut off a merge.
 _MAX_AGE = 1
@@ -29,6 +30,7 @@ class _Connection:
         self.key = (os.getpid(), url.netloc)  # a server written in C can fork without running Python's hooks
         self.expiry = monotonic() + _MAX_AGE
         self.http = http.client.HTTPConnection(url.netloc, timeout=timeout)
+        self.http.response_class = LimitedResponse
         self.http.connect()
 
     def is_usable(self) -> bool:
@@ -43,7 +45,7 @@ class _Connection:
 
         return False
 
-    def send(self, path: str, body: bytes, headers: dict[str, str], timeout: float) -> tuple[int, bytes]:
+    def send(self, path: str, body: bytes, headers: dict[str, str], timeout: float) -> Reply:
         """Leaves the connection idle. An error closes it, because a late response must not reach another request."""
         try:
             self.http.sock.settimeout(timeout)
@@ -58,7 +60,7 @@ class _Connection:
             _idle.append(self)
             _close_surplus(self.max_idle)
 
-        return response.status, text
+        return Reply(response.status, text, response.getheader(CHAIN_HEADER))
 
 
 _idle: list[_Connection] = []
@@ -72,8 +74,8 @@ def is_intercepted() -> bool:
     return any(getattr(part, "__module__", "") != home for part, home in [*parts, (socket.socket, "socket")])
 
 
-def post(url: str, body: bytes, headers: dict[str, str], timeout: float, *, may_repeat: bool) -> tuple[int, bytes]:
-    """Returns the status and the body of the response.
+def post(url: str, body: bytes, headers: dict[str, str], timeout: float, *, may_repeat: bool) -> Reply:
+    """Returns the response to a request.
 
     The node can close an idle connection just as a request arrives. With may_repeat, a new connection then repeats it.
     """

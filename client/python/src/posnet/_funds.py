@@ -37,4 +37,4 @@ def check_funds(node: Node, sender: Sender, account: str, cost: int, *, counts_i
 def _pooled_income(node: Node, account: str) -> int:
     pool = node.request("pool", limit=_MAX_POOL_RECORDS)["pool"]
 
-    return sum(r["amount"] for r in pool if r.get("receiver") == account and r["sender"] != account)
+    return sum(r.get("amount", 0) for r in pool if r.get("receiver") == account and r.get("sender") != account)

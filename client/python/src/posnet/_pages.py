@@ -15,9 +15,9 @@ Request = Callable[..., JSON]
 
 
 def complete_record(request: Request, found: JSON) -> Record:
-    """Parses a committed result of the operation record, which lacks the time of the block."""
-    block = request("block", height=found["height"], items=False)
-    return parse_record({**found, "time": block["timestamp"]})
+    """Parses a committed result of the operation record. Before release 0.9.0, it lacks the time of the block."""
+    time = found.get("time") or request("block", height=found["height"], items=False)["timestamp"]
+    return parse_record({**found, "time": time})
 
 
 def read_history(request: Request, account: str, start: int) -> Iterator[Record]:

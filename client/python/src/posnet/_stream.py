@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import logging
 import math
 import os
@@ -22,12 +21,10 @@ from ._arguments import check_callback, check_timeout
 from ._bookmark import HASH_DIGITS, Bookmark, OnHeight, hears_all_validators, parse_bookmark
 from ._clock import monotonic
 from ._errors import TEMPORARY, NotYetError, RejectedError, ResetError, UnreachableError
-from ._node import MAX_DELAY, REQUEST_TIMEOUT, Node, describe_progress, encode_request, parse_response
+from ._node import MAX_DELAY, REQUEST_TIMEOUT, Node, describe_progress, encode_request
 from ._pages import Request
+from ._responses import MAX_RESPONSE_SIZE, parse_frame, parse_response
 from ._results import JSON, Block, Event, Record
-
-# Bytes of the largest block in JSON, with room for its frame. The library's default is 1 MiB.
-_MAX_FRAME_SIZE = 65 << 20
 
 # Seconds without a frame after which the stream checks the node and its own timeout.
 _CHECK_INTERVAL = 1
@@ -178,7 +175,7 @@ class Stream:
 
     def _receive(self, socket: Connection) -> Iterator[_Step]:
         try:
-            frame = json.loads(socket.recv(min(_CHECK_INTERVAL, self._timeout)))
+            frame = parse_frame(self._node.address, self._topic, socket.recv(min(_CHECK_INTERVAL, self._timeout)))
         except TimeoutError:
             self._node.status()
         else:
@@ -231,7 +228,7 @@ class Stream:
 def _request(address: Address, socket: Connection, op: str, /, **args: Any) -> JSON:
     """Needs a websocket without a subscription, whose next frame is the response."""
     socket.send(encode_request(op, args))
-    return parse_response(address, socket.recv(REQUEST_TIMEOUT))
+    return parse_response(address, op, args, socket.recv(REQUEST_TIMEOUT))
 
 
 def _explain(error: Exception) -> str:
@@ -248,7 +245,7 @@ def _connect(address: Address) -> Connection:
         proxy=None if address.is_local else True,
         open_timeout=REQUEST_TIMEOUT,
         close_timeout=_CLOSE_TIMEOUT,
-        max_size=_MAX_FRAME_SIZE,
+        max_size=MAX_RESPONSE_SIZE,
         logger=_SILENT_LOGGER,
     )
 
