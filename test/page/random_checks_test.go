@@ -131,8 +131,7 @@ func isPooled(p *payment, pool []message.Item) bool {
 // checkPool requires that the senders of a payment keep it in the pool, unless another record has its nonce.
 func (v *visitor) checkPool(pool []message.Item) error {
 	for _, p := range v.openPayments() {
-		isOvertaken := p.nonce != nil && (*p.nonce < v.chain.balance.Nonce ||
-			slices.ContainsFunc(pool, func(r message.Item) bool { return !r.IsMint() && r.Nonce == *p.nonce }))
+		isOvertaken := p.nonce != nil && slices.ContainsFunc(pool, func(r message.Item) bool { return !r.IsMint() && r.Nonce == *p.nonce })
 
 		if p.isLost && isPooled(p, pool) {
 			v.t.Fatalf("a tab has sent record %.8s of a closed tab by itself", p.id)
@@ -246,7 +245,7 @@ func (v *visitor) stateOf(p *payment, pool []message.Item) string {
 	switch {
 	case v.chain.has(p.id):
 		return "final"
-	case p.wasDropped || p.nonce != nil && *p.nonce < v.chain.balance.Nonce:
+	case !v.isOpen(p):
 		return "dropped"
 	case isPooled(p, pool):
 		return "pooled"

@@ -227,7 +227,11 @@ func (v *visitor) openWindows() []*window {
 	return slices.DeleteFunc(slices.Clone(v.windows[:]), func(w *window) bool { return !w.isOpen })
 }
 
-func (v *visitor) isOpen(p *payment) bool { return !p.wasDropped && !v.chain.has(p.id) }
+// isOpen reports whether a payment can still reach a block.
+func (v *visitor) isOpen(p *payment) bool {
+	isNonceUsed := p.nonce != nil && *p.nonce < v.chain.balance.Nonce
+	return !p.wasDropped && !isNonceUsed && !v.chain.has(p.id)
+}
 
 func (v *visitor) openPayments() []*payment {
 	return slices.DeleteFunc(slices.Clone(v.payments), func(p *payment) bool { return !v.isOpen(p) })
