@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/posnet/posnet/internal/basics/input"
 	"github.com/posnet/posnet/internal/basics/redact"
 	"github.com/posnet/posnet/internal/cli/chain"
 	"github.com/posnet/posnet/internal/cli/cluster"
@@ -42,6 +43,7 @@ func Run(version string) int {
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), signals...)
 	context.AfterFunc(ctx, func() { time.AfterFunc(duplicateSignalWindow, stop) }) // no deferred stop: a duplicate can precede the exit
+	context.AfterFunc(ctx, input.Interrupt)
 
 	root, args := selectProgram(version)
 

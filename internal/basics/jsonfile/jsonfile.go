@@ -9,12 +9,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"reflect"
 	"strings"
 
 	"sigs.k8s.io/json"
 
+	"github.com/posnet/posnet/internal/basics/input"
 	"github.com/posnet/posnet/internal/basics/jsonscan"
 	"github.com/posnet/posnet/internal/basics/printable"
 )
@@ -22,12 +22,7 @@ import (
 // Read returns the content of the file at path. A file of more than limit bytes is
 // an error.
 func Read(path string, limit int) ([]byte, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	data, err := io.ReadAll(io.LimitReader(f, int64(limit)+1))
+	data, err := input.ReadFile(path, func(r io.Reader) ([]byte, error) { return io.ReadAll(io.LimitReader(r, int64(limit)+1)) })
 	if err != nil {
 		return nil, err
 	}

@@ -1,7 +1,6 @@
 package local
 
 import (
-	"bufio"
 	"cmp"
 	"errors"
 	"fmt"
@@ -175,20 +174,11 @@ func (f *forkFlags) confirmNetwork(cmd *cobra.Command, s *genesis.Snapshot) erro
 		return err
 	}
 
-	in := cmd.InOrStdin()
-	if file, ok := in.(*os.File); ok && !output.IsTerminal(file) {
+	if file, ok := cmd.InOrStdin().(*os.File); ok && !output.IsTerminal(file) {
 		return usage.Errorf("--network is required without a terminal: the node reports network %s with id %s", s.Name, s.Network)
 	}
-	_, err := fmt.Fprintf(output.Escaping(cmd.ErrOrStderr()), "The node reports network %s with id %s.\nCopy this network? [y/N] ", s.Name, s.Network)
-	if err != nil {
-		return err
-	}
-	answer, err := bufio.NewReader(in).ReadString('\n')
-	if err != nil && !errors.Is(err, io.EOF) {
-		return err
-	}
-	if a := strings.ToLower(strings.TrimSpace(answer)); a != "y" && a != "yes" {
-		return fmt.Errorf("the network was not copied")
+	if !output.Confirm(cmd, fmt.Sprintf("The node reports network %s with id %s.\nCopy this network?", s.Name, s.Network)) {
+		return errors.New("the network was not copied")
 	}
 	return nil
 }

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+
+	"github.com/posnet/posnet/internal/basics/input"
 )
 
 // Confirm asks a question, and reports whether the user has answered yes. An error or an interrupt is no consent.
@@ -13,17 +15,7 @@ func Confirm(cmd *cobra.Command, question string) bool {
 	out := Escaping(cmd.ErrOrStderr())
 	fmt.Fprintf(out, "%s [y/N] ", question)
 
-	lines := make(chan string, 1)
-	go func() {
-		line, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n')
-		lines <- line
-	}()
-
-	var line string
-	select {
-	case line = <-lines:
-	case <-cmd.Context().Done():
-	}
+	line, _ := input.Await(cmd.Context(), func() (string, error) { return bufio.NewReader(cmd.InOrStdin()).ReadString('\n') })
 	if !strings.HasSuffix(line, "\n") { // no terminal has ended the line of the question
 		fmt.Fprintln(out)
 	}

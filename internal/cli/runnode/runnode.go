@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/posnet/posnet/internal/basics/input"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/node"
 )
@@ -60,6 +61,7 @@ func run(ctx context.Context, files node.Files, version string) error {
 	ctx, stop := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	context.AfterFunc(ctx, stop) // a second signal terminates the process
+	defer context.AfterFunc(ctx, input.Interrupt)()
 
 	n, err := node.StartFromFiles(ctx, files, node.ProcessOptions{Version: version, Log: os.Stderr})
 	if err != nil {

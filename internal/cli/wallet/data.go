@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"strconv"
 	"strings"
 	"unicode"
@@ -12,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/posnet/posnet/internal/basics/input"
 	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/node/types"
@@ -37,7 +37,7 @@ func (f *dataFlags) read(cmd *cobra.Command) (data []byte, err error) {
 		data = []byte(f.text)
 	case flags.Changed("data-file"):
 		source = fmt.Sprintf("--data-file %q", f.file)
-		data, err = f.readFile(cmd.InOrStdin())
+		data, err = f.readFile(cmd)
 	default:
 		return nil, nil
 	}
@@ -56,18 +56,13 @@ func (f *dataFlags) read(cmd *cobra.Command) (data []byte, err error) {
 }
 
 // readFile reads at most one byte more than any network accepts.
-func (f *dataFlags) readFile(input io.Reader) ([]byte, error) {
-	if f.file != "-" {
-		file, err := os.Open(f.file)
-		if err != nil {
-			return nil, err
-		}
-		defer file.Close()
+func (f *dataFlags) readFile(cmd *cobra.Command) ([]byte, error) {
+	read := func(r io.Reader) ([]byte, error) { return io.ReadAll(io.LimitReader(r, types.MaxDataBytes+1)) }
 
-		input = file
+	if f.file == "-" {
+		return input.Await(cmd.Context(), func() ([]byte, error) { return read(cmd.InOrStdin()) })
 	}
-
-	return io.ReadAll(io.LimitReader(input, types.MaxDataBytes+1))
+	return input.ReadFile(f.file, read)
 }
 
 // checkDataSize compares data with the limit of a network. A node that does not know data cannot name the limit.

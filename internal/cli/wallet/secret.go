@@ -16,6 +16,7 @@ import (
 
 	"golang.org/x/term"
 
+	"github.com/posnet/posnet/internal/basics/input"
 	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/node/types"
@@ -37,23 +38,14 @@ func readSecret(ctx context.Context, in io.Reader, prompt io.Writer) (types.Priv
 		}
 	}
 
-	var data []byte
-	done := make(chan error, 1)
-	go func() {
-		var err error
-		data, err = read()
-		done <- err
-	}()
-
-	select {
-	case <-ctx.Done():
+	data, err := input.Await(ctx, read)
+	switch {
+	case errors.Is(err, input.ErrInterrupted):
 		return types.PrivateKey{}, errors.New("interrupted: no key was stored")
-	case err := <-done:
-		if err != nil {
-			return types.PrivateKey{}, fmt.Errorf("read the secret: %w", err)
-		}
-		return parseSecret(data)
+	case err != nil:
+		return types.PrivateKey{}, fmt.Errorf("read the secret: %w", err)
 	}
+	return parseSecret(data)
 }
 
 // parseSecret parses a private key in hex, in PEM, or in the JSON of key export. The error does not quote it.

@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/posnet/posnet/internal/basics/input"
 )
 
 // Stdin is the path that stands for standard input.
@@ -170,16 +172,9 @@ func (f *Files) Version() string {
 // ReadFile is like ReadAll for a file or standard input.
 func ReadFile(path string) ([]byte, error) {
 	if path == Stdin {
-		return ReadAll(os.Stdin)
+		return input.ReadStdin(ReadAll)
 	}
-
-	file, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer file.Close()
-
-	return ReadAll(file)
+	return input.ReadFile(path, ReadAll)
 }
 
 // ReadAll returns the content of a stream, or enough of it for Parse to reject it as too large.
