@@ -122,18 +122,41 @@ func (r *run) start(args string) {
 	})
 }
 
+// stopNode sends SIGSTOP to the node, and returns the ID of its parent.
+func (r *run) stopNode() (parent int) {
+	for pid, line := range r.processes() {
+		if !strings.Contains(line, " validator ") {
+			continue
+		}
+		check(r.t, syscall.Kill(pid, syscall.SIGSTOP))
+
+		await.NoError(r.t, "the node is stopped", func() error {
+			stat, _ := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
+			_, afterName, _ := strings.Cut(string(stat), ") ")
+			_, err := fmt.Sscanf(afterName, "T %d", &parent)
+			return err
+		})
+		return parent
+	}
+
+	r.t.Fatal("no node runs")
+	return 0
+}
+
 func TestNoProcessIsLeft(t *testing.T) {
 	endings := map[string]func(*run){
 		"SIGTERM":   func(r *run) { r.main.Process.Signal(syscall.SIGTERM) },
 		"SIGKILL":   func(r *run) { r.main.Process.Kill() },
 		"down":      func(r *run) { check(r.t, r.command("down").Run()) },
 		"git clean": func(r *run) { check(r.t, os.Rename(filepath.Join(r.dir, ".posnet"), filepath.Join(r.dir, "trash"))) },
+
+		"SIGKILL with a stopped node": func(r *run) { check(r.t, syscall.Kill(r.stopNode(), syscall.SIGKILL)) },
 	}
 
 	for _, way := range []struct{ name, args, endings string }{
-		{"up", up, "SIGTERM, SIGKILL, down, git clean"},
+		{"up", up, "SIGTERM, SIGKILL, SIGKILL with a stopped node, down, git clean"},
 		{"tethered", up + "--tethered", "SIGTERM, SIGKILL, down, git clean"},
-		{"detached", up + "--detach", "down, git clean"},
+		{"detached", up + "--detach", "SIGKILL with a stopped node, down, git clean"},
 		{"command", up + "-- sh script", "SIGTERM, SIGKILL, down, git clean"},
 		{"test", "test -f posnet.yaml -- sh script", "SIGTERM, SIGKILL"},
 	} {

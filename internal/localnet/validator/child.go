@@ -40,11 +40,22 @@ func startChild(dir string, stderr *logs.StderrWriter, flags ...string) (*child,
 	if c.stdin, err = c.cmd.StdinPipe(); err != nil {
 		return nil, err
 	}
-	if err := shareOf(dir).start(c.cmd, c.cmd.Start); err != nil {
+
+	var release func()
+	err = shareOf(dir).start(c.cmd, func() (err error) {
+		release, err = startTethered(c.cmd)
+		return err
+	})
+	if err != nil {
 		return nil, err
 	}
 
 	c.exited = watchExit(c.cmd)
+	go func() {
+		<-c.exited
+		release()
+	}()
+
 	return c, nil
 }
 
