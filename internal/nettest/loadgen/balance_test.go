@@ -20,9 +20,9 @@ func TestMoreAccountsThanQueriesPerSecond(t *testing.T) {
 			_, err := loadgen.Fund(ctx, node, accounts, 1)
 			return err
 		},
-		"FundFrom": func(ctx context.Context, node string) error {
-			_, err := loadgen.FundFrom(ctx, node, types.GenerateKey(), accounts, 1)
-			return err
+		"Loan": func(ctx context.Context, node string) error {
+			loan := loadgen.Loan{Payer: types.GenerateKey(), Tokens: 1}
+			return loan.Pay(ctx, node, accounts)
 		},
 		"Start": func(ctx context.Context, node string) error {
 			g, err := loadgen.Start(ctx, loadgen.Options{Nodes: []string{node}, Keys: newKeys(accounts), Rate: 100})
@@ -56,6 +56,18 @@ func TestPermanentRejectionOfABalanceIsNotRetried(t *testing.T) {
 
 	_, err := loadgen.Start(ctx, loadgen.Options{Nodes: []string{node}, Keys: newKeys(1)})
 	if err == nil || !strings.Contains(err.Error(), "no such account") || ctx.Err() != nil {
+		t.Errorf("got %v, want the rejection before the timeout", err)
+	}
+}
+
+func TestPermanentRejectionOfMintsIsNotRetried(t *testing.T) {
+	chain := newFakeChain(func([]*types.Record) ([]*types.Record, error) {
+		return nil, message.Errorf(message.StatusForbidden, "no more tokens")
+	})
+	node, _ := chain.startNode(t)
+	ctx := testContext(t)
+
+	if _, err := loadgen.Fund(ctx, node, 1, 1); err == nil || !strings.Contains(err.Error(), "no more tokens") || ctx.Err() != nil {
 		t.Errorf("got %v, want the rejection before the timeout", err)
 	}
 }

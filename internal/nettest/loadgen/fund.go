@@ -42,6 +42,9 @@ func Fund(ctx context.Context, node string, accounts int, tokens uint64) ([]type
 			mints[i] = client.Mint(types.KeyedAccount(key.Public()), min(tokens, status.Params.FaucetMax))
 		}
 		rejected := c.Merge(ctx, mints...)
+		if isRefused(rejected) {
+			return nil, fmt.Errorf("mint tokens for the accounts: %w", rejected)
+		}
 		if missing, err = awaitTokens(ctx, c, missing, mintRetryDelay); err != nil {
 			return nil, cmp.Or(rejected, err)
 		}
@@ -49,39 +52,11 @@ func Fund(ctx context.Context, node string, accounts int, tokens uint64) ([]type
 	return keys, nil
 }
 
-// FundFrom is like Fund, but an existing account pays.
-func FundFrom(ctx context.Context, node string, payer types.PrivateKey, accounts int, tokens uint64) ([]types.PrivateKey, error) {
-	c, err := client.Dial(ctx, node, client.Options{})
-	if err != nil {
-		return nil, err
-	}
-	defer c.Close()
-	status, err := c.Status(ctx)
-	if err != nil {
-		return nil, err
-	}
-	address, total := types.KeyedAccount(payer.Public()), tokens*uint64(accounts)
-	balance, err := c.Balance(ctx, address)
-	if err != nil {
-		return nil, err
-	}
-	if balance.Balance < total {
-		return nil, fmt.Errorf("%d accounts with %d tokens each need %d tokens: account %s has %d", accounts, tokens, total, address, balance.Balance)
-	}
-	account, keys := client.NewAccount(payer, status.NetworkID, balance.PendingNonce), generateKeys(accounts)
-	payments := make([]*types.Record, accounts)
-	for i, key := range keys {
-		payments[i] = account.Transfer(types.KeyedAccount(key.Public()), tokens)
-	}
-	if err := c.Merge(ctx, payments...); err != nil {
-		return nil, fmt.Errorf("pay the accounts: %w", err)
-	}
-	for missing := keys; len(missing) > 0; {
-		if missing, err = awaitTokens(ctx, c, missing, time.Minute); err != nil {
-			return nil, err
-		}
-	}
-	return keys, nil
+// isRefused reports whether a node has rejected a request for good.
+func isRefused(err error) bool {
+	rejection, isRejected := errors.AsType[*client.Error](err)
+
+	return isRejected && !rejection.IsTemporary()
 }
 
 func generateKeys(count int) []types.PrivateKey {
