@@ -176,18 +176,23 @@ func isPrintable(s string) bool { return printable.Escape(s) == s }
 
 // checkHello reports why a peer must be rejected. key is the peer's authenticated key, kind the
 // requested link, and expected the required key, or zero for any allowed key.
+//
+// Both nodes log the error, so it names each of them by its key.
 func (m *Mesh) checkHello(h *handshakeHello, key types.PublicKey, kind LinkKind, expected types.PublicKey) error {
 	switch {
 	case h.Version != protocolVersion:
-		return policyViolation("expected protocol version %d, got %d", protocolVersion, h.Version)
+		return policyViolation("the protocol version differs: key %s has %d, key %s has %d",
+			m.self.Short(), protocolVersion, key.Short(), h.Version)
 	case h.Network != m.config.Network:
-		return policyViolation("expected network %s, got %s", m.config.Network.Short(), h.Network.Short())
+		return policyViolation("the genesis differs: key %s has network %s, key %s has %s: use the same genesis file",
+			m.self.Short(), m.config.Network.Short(), key.Short(), h.Network.Short())
 	case key == m.self:
 		return policyViolation("key %s is in use by two nodes: only one may use a validator's key", key.Short())
 	case !expected.IsZero() && key != expected:
-		return policyViolation("expected key %s at this address, got %s", expected.Short(), key.Short())
+		return policyViolation("key %s has dialed key %s, but reached key %s", m.self.Short(), expected.Short(), key.Short())
 	case !m.allowed(key):
-		return policyViolation("key %s is neither a validator of this network nor a configured peer", key.Short())
+		return policyViolation("key %s is neither a validator of this network nor a configured peer of key %s",
+			key.Short(), m.self.Short())
 	case h.Link != kind || h.Link != VoteLink && h.Link != BulkLink:
 		return policyViolation("unexpected link kind %d: the vote link is 1, the bulk link is 2", h.Link)
 	}

@@ -2,6 +2,7 @@ package p2p
 
 import (
 	"bytes"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -24,9 +25,9 @@ var rejectionCases = []struct {
 	want    string
 	code    int
 }{
-	{name: "version", change: func(h *handshakeHello) { h.Version = 3 }, want: "expected protocol version 2, got 3"},
-	{name: "a later version's hello", raw: []byte{0, 0, 0, 9, 1, 2, 3}, want: "expected protocol version 2, got 9"},
-	{name: "network", change: func(h *handshakeHello) { h.Network = types.Hash{0xab, 0xcd, 0xef, 0x01} }, want: "expected network " + testNetwork.Short() + ", got abcdef01"},
+	{name: "version", change: func(h *handshakeHello) { h.Version = 3 }, want: "has 2, key " + testKey(1).Public().Short() + " has 3"},
+	{name: "a later version's hello", raw: []byte{0, 0, 0, 9, 1, 2, 3}, want: "has 2, key " + testKey(1).Public().Short() + " has 9"},
+	{name: "network", change: func(h *handshakeHello) { h.Network = types.Hash{0xab, 0xcd, 0xef, 0x01} }, want: " has abcdef01"},
 	{name: "own key", key: ownKey, want: "key " + testKey(0).Public().Short() + " is in use by two nodes"},
 	{name: "link kind", change: func(h *handshakeHello) { h.Link = 3 }, want: "unexpected link kind 3"},
 	{name: "link kind zero", change: func(h *handshakeHello) { h.Link = 0 }, want: "unexpected link kind 0"},
@@ -151,7 +152,7 @@ func TestUnknownAndUnexpectedKeys(t *testing.T) {
 		dialing.Start()
 		end, _ := other.next(t, VoteLink)
 		end.send(rawHello(VoteLink).encode())
-		want := "expected key " + testKey(1).Public().Short() + " at this address, got " + testKey(2).Public().Short()
+		want := "dialed key " + testKey(1).Public().Short() + ", but reached key " + testKey(2).Public().Short()
 		if _, closed := end.receive(); closed == nil || closed.Text != want {
 			t.Errorf("the close frame for the wrong peer is %v, want %q", closed, want)
 		}
@@ -161,14 +162,20 @@ func TestUnknownAndUnexpectedKeys(t *testing.T) {
 
 // TestBothSidesReportMismatch: if a handshake of two nodes fails, both report the reason.
 func TestBothSidesReportMismatch(t *testing.T) {
+	other := types.Hash{1, 2, 3, 4}
+	hasNetwork := func(problem string, node int, network types.Hash) bool {
+		return regexp.MustCompile(testKey(node).Public().Short() + `[a-z ]+` + network.Short()).MatchString(problem)
+	}
+
 	nodes := newNetwork(t, 2, func(n int, c *Config) {
 		if n == 1 {
-			c.Network = types.Hash{1, 2, 3, 4}
+			c.Network = other
 		}
 	})
 	for i, node := range nodes {
 		eventually(t, "the problem is shown", func() bool {
-			return strings.Contains(node.Peers()[0].LastError, "expected network")
+			problem := node.Peers()[0].LastError
+			return strings.Contains(problem, "genesis") && hasNetwork(problem, 0, testNetwork) && hasNetwork(problem, 1, other)
 		})
 		eventually(t, "and logged", func() bool { return strings.Contains(node.logs.String(), "level=WARN") })
 		if got := node.eventsOf(nodes[1-i].key); got != "" {

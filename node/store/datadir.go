@@ -236,7 +236,8 @@ func (s dirIdentity) check(dir string, id Identity) error {
 	case s.Format < oldestFormat || s.Format > formatVersion:
 		return fmt.Errorf("storage: the data directory %s has format %d, but this version requires format %d: use the version that created it, or delete the directory", dir, s.Format, formatVersion)
 	case s.Network != id.Network:
-		return fmt.Errorf("storage: the data directory %s belongs to network %s, not %s: use another directory or delete this one", dir, s.Network.Short(), id.Network.Short())
+		return fmt.Errorf("storage: the data directory %s belongs to network %s, but the genesis file is of network %s: "+
+			"use the original genesis file, or another directory", dir, s.Network.Short(), id.Network.Short())
 	case s.Validator != id.Validator:
 		return fmt.Errorf("storage: the data directory %s belongs to validator %s (%s), not %s (%s): use another directory or delete this one", dir, s.Name, s.Validator.Short(), id.Name, id.Validator.Short())
 	}

@@ -74,7 +74,8 @@ func TestDataDirRejected(t *testing.T) {
 			func(*testing.T, string) Identity {
 				return Identity{Network: types.Hash{7}, Validator: testIdentity.Validator, Name: "alice"}
 			},
-			"storage: the data directory DIR belongs to network 01000000, not 07000000: use another directory or delete this one",
+			"storage: the data directory DIR belongs to network 01000000, but the genesis file is of network 07000000: " +
+				"use the original genesis file, or another directory",
 		},
 		"another validator": {
 			func(*testing.T, string) Identity {

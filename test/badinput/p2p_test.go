@@ -148,8 +148,8 @@ func testInvalidHandshakes(t *testing.T, n *processes.Network) {
 	}{
 		"noise":              {bob, []byte("\x00\x00\x00\x02hello"), "1008: invalid hello: "},
 		"too long":           {bob, make([]byte, 300), "1009: the hello exceeds "},
-		"another version":    {bob, with(func(h *hello) { h.version = 7 }), "1008: expected protocol version 2, got 7"},
-		"another network":    {bob, with(func(h *hello) { h.network = types.SumHash([]byte("x")) }), "1008: expected network " + good.network.Short() + ", got " + types.SumHash([]byte("x")).Short()},
+		"another version":    {bob, with(func(h *hello) { h.version = 7 }), "1008: the protocol version differs: "},
+		"another network":    {bob, with(func(h *hello) { h.network = types.SumHash([]byte("x")) }), "1008: the genesis differs: "},
 		"the node's own key": {alice, good.encode(), "1008: key " + alice.Public().Short() + " is in use by two nodes"},
 		"a stranger's key":   {mallory, good.encode(), "1008: key " + mallory.Public().Short() + " is neither a validator of this network nor a configured peer"},
 		"another link":       {bob, with(func(h *hello) { h.link = 9 }), "1008: unexpected link kind 9"},
@@ -204,7 +204,7 @@ func testUnknownPeers(t *testing.T, n *processes.Network) {
 					t.Fatal(err)
 				}
 			}, nil,
-			"expected network " + n.Genesis.Network().Short() + ", got ",
+			"the genesis differs: ",
 		},
 		{
 			"stranger", nil, nil,
@@ -328,7 +328,7 @@ func checkPeerKeyMismatch(t *testing.T, p *processes.Process) {
 	if err := p.Start(); err != nil {
 		t.Fatal(err)
 	}
-	awaitLog(t, p, "cannot connect to peer", "expected key "+wrong.Peers[0].Key.Short()+" at this address, got "+real.Short())
+	awaitLog(t, p, "cannot connect to peer", "dialed key "+wrong.Peers[0].Key.Short()+", but reached key "+real.Short())
 	if err := p.Stop(); err != nil {
 		t.Error(err)
 	}

@@ -22,7 +22,7 @@ func testNetworkIsolation(t *testing.T, w *suite) {
 
 	const refusals = "posnet_p2p_rejected_connections_total"
 	before := first.metric(t, "alice", refusals)
-	second.startForeignValidator(t, "alice", first, "alice").awaitRejection(t, "expected network") // another network
+	second.startForeignValidator(t, "alice", first, "alice").awaitRejection(t, "the genesis differs") // another network
 	await.NoErrorWithin(t, testTimeout, "alice has counted the rejection", func() error {
 		if now := first.metric(t, "alice", refusals); now <= before {
 			return fmt.Errorf("alice has rejected %v connections, and %v before", now, before)
