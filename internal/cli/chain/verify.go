@@ -16,6 +16,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/localnet/admin"
+	"github.com/posnet/posnet/internal/nodeaccess/nodeurl"
 	"github.com/posnet/posnet/internal/verify"
 	"github.com/posnet/posnet/internal/verify/source"
 	"github.com/posnet/posnet/node/genesis"
@@ -38,7 +39,7 @@ signatures, certificates, beacon proofs, draws, stakes, balances and state
 digests. Then test whether the lottery was fair.
 
 SOURCE can be:
-  - the address of a running node, as HOST:PORT or a URL
+  - the address of a running node, as PORT, HOST:PORT or a URL
   - the data directory of a stopped node
   - the directory of a stopped network, to verify all of its nodes
 The command does not modify any directory.
@@ -156,7 +157,7 @@ func (f *verifyFlags) openSources(ctx context.Context, args []string, errs io.Wr
 	}
 	info, err := os.Stat(from)
 	if err != nil || strings.Contains(from, "://") {
-		if len(args) == 1 && !strings.Contains(from, ":") {
+		if len(args) == 1 && !strings.Contains(from, ":") && !nodeurl.IsPort(from) {
 			return nil, fmt.Errorf("%q is neither a directory nor HOST:PORT", from)
 		}
 		return f.openNode(ctx, from, errs)

@@ -16,7 +16,7 @@ var websocketSchemes = map[string]string{"http": "ws", "https": "wss", "ws": "ws
 func Parse(address string) (*url.URL, error) {
 	address = strings.TrimFunc(address, isDelimiter)
 	address, _, _ = strings.Cut(address, "#") // the view of the web page
-	if port := strings.TrimPrefix(address, ":"); isPort(port) {
+	if port := strings.TrimPrefix(address, ":"); IsPort(port) {
 		address = "127.0.0.1:" + port
 	}
 	if !strings.Contains(address, "://") {
@@ -27,7 +27,7 @@ func Parse(address string) (*url.URL, error) {
 	if err != nil || u.Hostname() == "" || strings.HasSuffix(u.Host, ":") { // err can quote a password
 		return nil, errors.New("the address must be HOST:PORT or a URL, with any password percent-encoded")
 	}
-	if u.Port() != "" && !isPort(u.Port()) {
+	if u.Port() != "" && !IsPort(u.Port()) {
 		return nil, errors.New("the port must be 1 to 65535")
 	}
 	scheme, ok := websocketSchemes[u.Scheme]
@@ -51,7 +51,8 @@ func isDelimiter(r rune) bool {
 	return unicode.IsSpace(r) || unicode.In(r, unicode.Cf, unicode.Quotation_Mark) || r == '<' || r == '>'
 }
 
-func isPort(text string) bool {
+// IsPort reports whether a text is the number of a port.
+func IsPort(text string) bool {
 	port, err := strconv.ParseUint(text, 10, 16)
 	return err == nil && port > 0
 }
