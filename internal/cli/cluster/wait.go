@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -98,7 +99,8 @@ func poll(ctx context.Context, progress func(string), check func() (state string
 			progress(state)
 		}
 	}
-	return usage.Unknown(fmt.Errorf("the cluster continues, %s: %w", last, context.Cause(ctx)))
+
+	return usage.Unknown(fmt.Errorf("the cluster continues, %s: %w", cmp.Or(last, "in an unknown state"), context.Cause(ctx)))
 }
 
 func (c *cluster) awaitReady(ctx context.Context, progress func(string)) error {
