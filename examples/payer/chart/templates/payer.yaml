@@ -2,6 +2,7 @@ apiVersion: apps/v1
 kind: Deployment
 metadata:
   name: {{ .Release.Name }}-payer
+  namespace: {{ .Release.Namespace | quote }}
 spec:
   selector:
     matchLabels: {app.kubernetes.io/name: payer, app.kubernetes.io/instance: {{ .Release.Name | quote }}}
