@@ -40,7 +40,7 @@ func command() *cobra.Command {
 	c.SilenceErrors = true
 	c.SilenceUsage = true
 	c.AddCommand(newLoad())
-	usage.RefuseEmptyFlags(c)
+	usage.Prepare(c)
 
 	return c
 }

@@ -56,3 +56,5 @@ func TestEmptyFlagsAreRefused(t *testing.T) {
 		return c.ExecuteContext(t.Context())
 	})
 }
+
+func TestPathFlagsExpandHome(t *testing.T) { flagtest.CheckHomePaths(t, command(), "listen") }

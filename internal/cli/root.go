@@ -27,6 +27,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/test"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/cli/wallet"
+	"github.com/posnet/posnet/internal/localnet/admin"
 )
 
 func init() { cobra.EnableCommandSorting = false } // the help lists commands in the order of their use
@@ -44,6 +45,11 @@ func Run(version string) int {
 	ctx, stop := signal.NotifyContext(context.Background(), signals...)
 	context.AfterFunc(ctx, func() { time.AfterFunc(duplicateSignalWindow, stop) }) // no deferred stop: a duplicate can precede the exit
 	context.AfterFunc(ctx, input.Interrupt)
+
+	if err := usage.ExpandHomeInVariable(admin.DirEnv); err != nil { // it is the default of flags
+		fmt.Fprintf(os.Stderr, "Error: %s: %v\n", admin.DirEnv, err)
+		return usage.ExitCode(err)
+	}
 
 	root, args := selectProgram(version)
 
@@ -92,7 +98,7 @@ func selectProgram(version string) (*cobra.Command, []string) {
 
 // execute runs a command. It fails if any output was lost, whether or not the command noticed.
 func execute(ctx context.Context, root *cobra.Command) error {
-	usage.RefuseEmptyFlags(root)
+	usage.Prepare(root)
 
 	out := output.NewCheckedWriter(root.OutOrStdout())
 	if !output.IsTerminal(root.OutOrStdout()) { // the live screen needs the terminal itself

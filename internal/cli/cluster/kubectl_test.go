@@ -234,7 +234,7 @@ func (tt commandCase) check(t *testing.T, m *memoryCluster) {
 
 	var out bytes.Buffer
 	root := newRoot("kubectl-posnet", m.connect())
-	usage.RefuseEmptyFlags(root)
+	usage.Prepare(root)
 	root.SetIn(strings.NewReader(tt.input))
 	root.SetOut(&out)
 	root.SetErr(&out)

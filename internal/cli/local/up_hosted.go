@@ -55,7 +55,7 @@ func runHosted(ctx context.Context, args []string) (result admin.CommandResult) 
 		root.AddCommand(hostedCommands[args[0]]())
 	}
 	root.CompletionOptions.DisableDefaultCmd = true
-	usage.RefuseEmptyFlags(root)
+	usage.Prepare(root)
 
 	var stdout, stderr strings.Builder
 	root.SetArgs(append([]string{}, args...)) // nil would stand for those of this process

@@ -14,7 +14,7 @@ var formatNames = regexp.MustCompile(`\b(text|json|yaml)\b`)
 
 // fileFlags are the flags whose value is the path of a file.
 var fileFlags = []string{
-	"binary", "check", "config", "data-file", "file", "filename", "genesis", "junit", "keys", "kubeconfig",
+	"binary", "check", "config", "csv", "data-file", "file", "filename", "genesis", "junit", "keys", "kubeconfig",
 	"node", "plot", "report", "snapshot", "write",
 }
 

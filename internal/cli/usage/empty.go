@@ -9,18 +9,18 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// mayBeEmpty lists the flags that RefuseEmptyFlags leaves alone.
+// mayBeEmpty lists the flags that refuseEmptyFlags leaves alone.
 var mayBeEmpty = []string{
 	"cursor",    // the first page, so that a loop needs no special case
 	"namespace", // that of the context, as in kubectl
 	"data",      // send has an error of its own
 }
 
-// RefuseEmptyFlags makes an empty value an error in the flags of a program. The unset variable of a script would
+// refuseEmptyFlags makes an empty value an error in the flags of a program. The unset variable of a script would
 // otherwise count as no flag, or as a value such as the host "", which means all addresses.
 //
 // The check is part of parsing, because afterwards a list no longer shows that one of its flags was empty.
-func RefuseEmptyFlags(root *cobra.Command) {
+func refuseEmptyFlags(root *cobra.Command) {
 	wrapStringFlags(root)
 
 	explain := root.FlagErrorFunc()

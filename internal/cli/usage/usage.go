@@ -10,6 +10,12 @@ import (
 	"github.com/spf13/cobra"
 )
 
+// Prepare applies the rules for the flags and arguments of all programs: a flag must not be empty, and a path can begin with "~/".
+func Prepare(root *cobra.Command) {
+	expandHomeInCommands(root) // first, because it needs the lists of pflag itself
+	refuseEmptyFlags(root)
+}
+
 // Args accepts the named arguments, such as "ACCOUNT AMOUNT", or one that is optional, such as
 // "[NETWORK]".
 func Args(names string) cobra.PositionalArgs {

@@ -15,28 +15,59 @@ import (
 func CheckEmptyValues(t *testing.T, root *cobra.Command, run func(args []string) error, exceptions ...string) {
 	t.Helper()
 
-	var check func(cmd *cobra.Command, path []string)
-	check = func(cmd *cobra.Command, path []string) {
-		checkFlag := func(flag *pflag.Flag) {
-			for _, args := range emptyArguments(flag) {
-				// With --help, a command that accepts the value does nothing.
-				line := slices.Concat(path, args, []string{"--help"})
-				err := run(line)
+	visitFlags(root, nil, func(path []string, flag *pflag.Flag) {
+		for _, args := range emptyArguments(flag) {
+			// With --help, a command that accepts the value does nothing.
+			line := slices.Concat(path, args, []string{"--help"})
+			err := run(line)
 
-				isRefused := err != nil && strings.Contains(err.Error(), "--"+flag.Name)
-				if isRefused == slices.Contains(exceptions, flag.Name) {
-					t.Errorf("%s %q: got the error %v", root.Name(), line, err)
-				}
+			isRefused := err != nil && strings.Contains(err.Error(), "--"+flag.Name)
+			if isRefused == slices.Contains(exceptions, flag.Name) {
+				t.Errorf("%s %q: got the error %v", root.Name(), line, err)
 			}
 		}
-		cmd.LocalFlags().VisitAll(checkFlag)
-		cmd.InheritedFlags().VisitAll(checkFlag)
+	})
+}
 
-		for _, child := range cmd.Commands() {
-			check(child, append(slices.Clone(path), child.Name()))
+// CheckHomePaths gives each string flag of each command a path that begins with "~/". The flags in texts must keep it, and all
+// others must expand it. root must be ready to run.
+func CheckHomePaths(t *testing.T, root *cobra.Command, texts ...string) {
+	t.Helper()
+
+	const home = "/home/Doe, Jane"
+	t.Setenv("HOME", home)
+	t.Setenv("USERPROFILE", home)
+
+	visitFlags(root, nil, func(path []string, flag *pflag.Flag) {
+		if !strings.HasPrefix(flag.Value.Type(), "string") {
+			return
 		}
+
+		value := "~/a"
+		switch {
+		case flag.Value.Type() == "stringSlice":
+			value = "a,~/a"
+		case strings.Contains(flag.Usage, "NAME=PATH"):
+			value = "dave=~/a"
+		}
+
+		err := flag.Value.Set(value)
+		isExpanded := err == nil && strings.Contains(flag.Value.String(), home+"/a")
+		if isExpanded == slices.Contains(texts, flag.Name) {
+			t.Errorf("%s %q --%s=%s: got %q and the error %v", root.Name(), path, flag.Name, value, flag.Value, err)
+		}
+	})
+}
+
+// visitFlags calls visit with each flag of a command and of those below it. path has the words that select a command.
+func visitFlags(cmd *cobra.Command, path []string, visit func(path []string, flag *pflag.Flag)) {
+	for _, flags := range []*pflag.FlagSet{cmd.LocalFlags(), cmd.InheritedFlags()} {
+		flags.VisitAll(func(flag *pflag.Flag) { visit(path, flag) })
 	}
-	check(root, nil)
+
+	for _, child := range cmd.Commands() {
+		visitFlags(child, append(slices.Clone(path), child.Name()), visit)
+	}
 }
 
 // emptyArguments returns the ways in which an unset variable can reach a flag.

@@ -62,12 +62,9 @@ func Find(patterns []string) (submissions []Submission, skipped []string, err er
 // match is a path, and the part of it that the wildcards stand for. Without wildcards, that is all of it.
 type match struct{ path, name string }
 
-// glob expands "~" and leaves out hidden files, as a shell does. A directory whose name has brackets matches itself.
+// glob leaves out hidden files, as a shell does. A directory whose name has brackets matches itself.
 func glob(pattern string) (matches []match, err error) {
 	elements := split(filepath.Clean(pattern))
-	if home, err := os.UserHomeDir(); err == nil && elements[0] == "~" {
-		elements = slices.Concat(split(home), elements[1:])
-	}
 	if _, err := os.Stat(join(elements)); err == nil {
 		return []match{{join(elements), join(elements)}}, nil
 	}
