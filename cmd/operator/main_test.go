@@ -112,3 +112,29 @@ func TestEmptyFlagsAreRefused(t *testing.T) {
 		return c.ExecuteContext(t.Context())
 	})
 }
+
+func TestPathFlagsExpandHome(t *testing.T) {
+	flagtest.CheckHomePaths(t, command(), "forbidden-pod-labels", "image", "image-pull-secrets", "leader-election-namespace", "log-level",
+		"metrics-address", "pod-user", "policy-service-account", "probe-address", "watch-namespaces", "webhook-configuration",
+		"webhook-namespace")
+}
+
+func TestServiceAccountMustMatchThePolicy(t *testing.T) {
+	for name, c := range map[string]struct {
+		account, args string
+		isRefused     bool
+	}{
+		"as installed":          {account: "posnet-operator"},
+		"outside a pod":         {},
+		"with a prefix":         {account: "team-posnet-operator", isRefused: true},
+		"with a suffix":         {account: "posnet-operator-a", isRefused: true},
+		"for some namespaces":   {account: "own", args: "--watch-namespaces=games"},
+		"with an edited policy": {account: "own", args: "--policy-service-account=own"},
+	} {
+		t.Setenv("POD_SERVICE_ACCOUNT", c.account)
+
+		if _, messages := optionsAndMessages(t, "--image=node --webhook=false "+c.args); (messages != "") != c.isRefused {
+			t.Errorf("%s: got %q", name, messages)
+		}
+	}
+}

@@ -20,7 +20,8 @@ var helmKeys = []string{"app.kubernetes.io/managed-by", "meta.helm.sh/release-na
 func (o Options) restoreSecret(ctx context.Context, m manager.Manager) error {
 	key := o.secretKey()
 	if err := createSecret(ctx, m, key, o.Configuration); err != nil {
-		return fmt.Errorf("the Secret %s is missing: install the operator again, or create an empty Secret of this name: %w", key, err)
+		return fmt.Errorf("the Secret %s is missing: install the operator again, without a namePrefix or nameSuffix of kustomize, "+
+			"or create an empty Secret of this name: %w", key, err)
 	}
 
 	m.GetLogger().Info("created the missing Secret of the webhook certificate", "secret", key.String())

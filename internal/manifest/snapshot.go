@@ -123,7 +123,8 @@ func checkSnapshotComplete(object document.Object) error {
 	v := &validator{object: object}
 	hasAccounts := strings.Contains(object.String("data", v1alpha1.SnapshotDataKey), `"network":`)
 	if _, isSnapshot := snapshotName(object); hasAccounts && !isSnapshot {
-		v.add("", "a snapshot must be a ConfigMap named %s: the file is cut off or was edited; save it again",
+		v.add("", "a snapshot must be a ConfigMap named %s: keep that name, which a namePrefix of kustomize changes; "+
+			"if the file is cut off, save it again",
 			v1alpha1.SnapshotConfigMap("NAME"))
 	}
 	return v.error()
