@@ -87,23 +87,25 @@ type pathValue struct {
 
 // Set implements pflag.Value.
 func (v pathValue) Set(text string) error {
-	list, isList := v.Value.(pflag.SliceValue)
-	if !isList {
-		path, err := v.expand(text)
-		if err != nil {
-			return err
-		}
-		return v.Value.Set(path)
-	}
-
-	// The list splits the text first, because the home directory can have a comma.
-	err := v.Value.Set(text)
-	paths := list.GetSlice()
-	for i := 0; err == nil && i < len(paths); i++ {
-		paths[i], err = v.expand(paths[i])
-	}
+	text, err := v.expand(text)
 	if err != nil {
 		return err
+	}
+	if err := v.Value.Set(text); err != nil {
+		return err
+	}
+
+	// A list can have found further paths after commas.
+	list, isList := v.Value.(pflag.SliceValue)
+	if !isList {
+		return nil
+	}
+
+	paths := list.GetSlice()
+	for i, path := range paths {
+		if paths[i], err = v.expand(path); err != nil {
+			return err
+		}
 	}
 	return list.Replace(paths)
 }
