@@ -47,6 +47,8 @@ spec:
               value: posnet/posnet:0.9.0
             - name: POD_NAMESPACE
               valueFrom: {fieldRef: {apiVersion: v1, fieldPath: metadata.namespace}}
+            - name: POD_SERVICE_ACCOUNT # must be the one that the admission policy limits
+              valueFrom: {fieldRef: {apiVersion: v1, fieldPath: spec.serviceAccountName}}
             - name: GOMEMLIMIT
               valueFrom: {resourceFieldRef: {resource: limits.memory, divisor: "1"}}
           ports:
