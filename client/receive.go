@@ -19,6 +19,10 @@ import (
 // eventPrefix distinguishes events from responses without parsing the frame twice.
 const eventPrefix = `{"topic":`
 
+// exactField is the only text of a node that keeps its tabs and line breaks. It is the builder rule, in which a line break
+// ends a comment. In all other texts, a node could use them to add cells and lines to a program's tables and logs.
+const exactField = "rule"
+
 // maxReusedReads times Options.ReadBuffer is the maximum size of a receive buffer that is reused:
 // 256 KiB by default.
 const maxReusedReads = 16
@@ -38,7 +42,7 @@ func (c *Client) read() {
 			err = c.limits.Load().read(&text, r)
 		}
 		if err == nil {
-			err = c.receive(text.Bytes())
+			err = c.receive(jsonscan.Flatten(text.Bytes(), exactField))
 		}
 		if text.Cap() > c.maxReusedBytes {
 			text = bytes.Buffer{}
