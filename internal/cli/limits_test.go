@@ -90,6 +90,16 @@ var limitChecks = map[string][]limitCheck{
 		refuses("limit is %d", items(checkProof)),
 		declares("internal/cli/chain/proof.go", "minItemBytes ="),
 	},
+	"response of a node": {
+		declares("node/rpc/message/operations.go", "MaxResponseBytes ="),
+		declares("client/python/src/posnet/_responses.py", "MAX_RESPONSE_SIZE ="),
+		func(t *testing.T, limit int) {
+			declares("client/client.go", "defaultMaxValues =")(t, limit)
+			declares("client/python/src/posnet/_responses.py", "_MAX_VALUES =")(t, limit)
+			declares("node/web/client/responses.js", "maxValues =")(t, limit)
+		},
+		declares("client/receive.go", "maxListItems ="),
+	},
 	"response of a server to `lab check`": {
 		declares("internal/cli/lab/dialogue/response.go", "maxResponseBytes ="),
 		declares("internal/cli/lab/dialogue/response.go", "maxValues ="),
@@ -205,8 +215,8 @@ func refuses(text string, try attempt) limitCheck {
 	}
 }
 
-// declares compares a limit with the constant that follows a text in a source file. It is for the limits of servers, whose
-// packages test the behavior.
+// declares compares a limit with the constant that follows a text in a source file. It is for the limits of servers and
+// clients, whose packages test the behavior.
 func declares(file, before string) limitCheck {
 	return func(t *testing.T, limit int) {
 		source, err := os.ReadFile(filepath.Join("../..", file))
