@@ -140,6 +140,7 @@ export function u64(value: number | bigint): Uint8Array;
 export function nanoseconds(time: number | string): bigint;
 
 export function createKey(): Key;
+/** secret has 64 hex digits. White space around them is ignored, such as the line end of "posnet key export". */
 export function keyOf(secret: string): Key;
 /** Checks the form only: see isPublicKey. */
 export function isKeyed(account: string): boolean;

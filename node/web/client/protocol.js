@@ -66,7 +66,7 @@ export const createKey = () => keyOf(hex(crypto.getRandomValues(new Uint8Array(3
 
 /** Returns the key of a secret. JSON and copies include the secret, but consoles do not print an accessor. */
 export function keyOf(secret) {
-  secret = lowerHex(secret);
+  secret = lowerHex(typeof secret === "string" ? secret.trim() : secret); // posnet key export ends its line
 
   const account = hex(getPublicKey(unhex(secret, 32)));
   const key = {

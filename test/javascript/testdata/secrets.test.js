@@ -14,7 +14,7 @@ test("no error or printed object shows a private key", async (t) => {
 
     const calls = [
       async () => ({ key, network }),
-      async () => keyOf(`${key.secret}\n`),
+      async () => keyOf(`${key.secret},`),
       () => network.waitEvent({ account: stored, timeout: 50 }),
       () => network.waitEvent({ validator: stored, timeout: 50 }),
       () => client.transfer(key.secret, "dev1", 1),
