@@ -89,6 +89,20 @@ func TestClient(t *testing.T) {
 	}
 }
 
+func TestBatches(t *testing.T) {
+	t.Parallel()
+	dir := newDirectory(t)
+
+	idle := newDesign(t, 1)
+	idle.Spec.Builder.When = "false"
+
+	env := []string{
+		"POSNET_URLS=" + addresses(inprocess.Start(t, newDesign(t, 1), 0)),
+		"IDLE_URL=" + addresses(inprocess.Start(t, idle, 0)),
+	}
+	t.Log(mustRun(t, dir, env, "node", "--test-reporter=spec", "batches.test.js"))
+}
+
 func TestReasonsAndWaits(t *testing.T) {
 	t.Parallel()
 	dir := newDirectory(t)

@@ -44,6 +44,7 @@ export interface SendOptions<Wait extends boolean = true> extends WaitOptions {
   /**
    * Is awaited before the record is sent, to store it for resolve. If it throws, the record is not sent.
    * A further call replaces the record, such as when another program has used its nonce.
+   * The calls of one key run it one after another, so a slow one delays the others.
    */
   onpending?: (pending: Pending) => unknown;
   onprogress?: (progress: Progress) => void;
@@ -151,7 +152,10 @@ export class Network {
     options?: (FollowOptions & EventFilter) | Optional<FollowOptions & EventFilter>,
   ): AsyncGenerator<ChainEvent & Bookmarked, void, undefined>;
 
-  /** Sets time, nonce and signature, sends the record, and waits for its outcome. Throws only if it has no effect. */
+  /**
+   * Sets time, nonce and signature, sends the record, and waits for its outcome. Throws only if it has no effect.
+   * Concurrent calls with one key share their requests, but each has its own outcome.
+   */
   send<Wait extends boolean = true>(
     record: RecordBody, key?: Signer | null, options?: SendOptions<Wait> | Optional<SendOptions<Wait>>,
   ): Promise<Outcome | PooledUnless<Wait>>;

@@ -1,32 +1,33 @@
 // The way of one record into a block.
 //
-// A record that a node may have received can be in any pool, so only a block settles it. Until a block has used
-// its nonce, the same bytes are sent again. It is not signed again, and not reported as dropped.
+// A call waits for its signer's turn (signers.js), gets a nonce (funds.js), signs, and runs onpending. It then adds the
+// record to the signer's outbox (outbox.js), and ends its turn without waiting for the node. Once the record is in the
+// pool, the call waits with the signer's other calls (noncewatcher.js). A single call takes the same way.
+//
+// A record is exposed from the moment it is sent, unless the node refuses that merge. These rules keep outcomes true:
+//
+//  1. An exposed record can be in any pool, so only a block settles it. Until a block has used its nonce, the same
+//     bytes are sent again. It is not signed again, and not reported as dropped.
+//  2. A record is sent only after onpending has returned for it. A call has one record at a time.
+//  3. A record is not sent after its call has ended. So a call that ends before its record is exposed pays nothing.
+//  4. A call signs again only after a node has reported a conflict for its nonce, or a block has used that for another
+//     record. The failure of another call is never a reason.
+//  5. Only a lookup of its id shows that a record is committed.
+//  6. A record is sent only into the history in which its call began.
 /** @import * as api from "./client.js" */
 /** @import { Failover, Origin } from "./failover.js" */
+/** @import { SignerQueue } from "./signers.js" */
 import {
-  BlockSearch, ResetError, abortable, backoff, confirmReverts, hasStatus, isHeldByNonce, isTemporary, markStarts,
-  messageOf, observeHeight, revertsOf,
+  BlockSearch, ResetError, abortable, backoff, confirmReverts, hasStatus, isAbandoned, isHeldByNonce, isTemporary,
+  markStarts, messageOf, observeHeight, revertsOf,
 } from "./failover.js";
 import { recordId, signRecord } from "./protocol.js";
-import { maxBadTimes, signedTime, unsignedTime } from "./recordtime.js";
-import { costOf, isFrom, pays, totalCost } from "./transfers.js";
-
-/** Seconds after its time t in which a block can include an unsigned record. */
-const unsignedMaxAge = 2 * 60 * 60;
-
-/** How many records of a pool are searched for those of a sender: all that a node returns. */
-const maxPoolRecords = 10_000;
+import { isExpired, maxBadTimes, signedTime, unsignedTime } from "./recordtime.js";
+import { takeTurn } from "./signers.js";
+import { costOf } from "./transfers.js";
 
 /** A new block ends this many pauses early. A record that takes longer only polls, to spare a busy node. */
 const maxWakeUps = 4;
-
-/**
- * Reports whether a record is from before a revert. To send it would repeat a part of the discarded history.
- * @param {api.Pending} pending
- * @param {number} reverts of the network
- */
-const isAbandoned = (pending, reverts) => reverts > (pending.reverts ?? 0);
 
 /**
  * Uses up a nonce with a reading, which moves no token and is valid without a balance.
@@ -45,21 +46,6 @@ export async function fillNonce(client, key, nonce, networkId) {
   }
 }
 
-/** @param {api.Client} client */
-async function readPool(client) {
-  const { pool } = await client.call("pool", { limit: maxPoolRecords });
-  return /** @type {api.ChainRecord[]} */ (pool);
-}
-
-/**
- * @param {api.Client} client
- * @param {api.ChainRecord} unsigned
- */
-async function isExpired(client, unsigned) {
-  const { headTime } = await client.call("status");
-  return headTime !== null && Date.parse(headTime) / 1000 > Number(unsigned.t) + unsignedMaxAge;
-}
-
 /**
  * Returns what a node knows about a record, if anything.
  * @param {api.Client} client
@@ -70,11 +56,6 @@ function lookUp(client, id) {
     if (!hasStatus(error, 404)) throw error;
   });
 }
-
-/**
- * The unfinished submissions of one signer. They take turns to get a nonce.
- * @typedef {{ open: Set<Submission>, turn: Promise<unknown> }} SignerQueue
- */
 
 /** @typedef {api.Outcome | api.Pooled} Result */
 
@@ -87,7 +68,7 @@ export class Submission {
   #body;
   /** @type {api.Pending | undefined} */
   #pending;
-  /** Whether a node may have received the pending record. */
+  /** Whether the pending record is exposed. */
   #sent = false;
   /** Why a node has refused the record after that. Its nonce is then used up, which cancels it. */
   #refusal = "";
@@ -98,6 +79,8 @@ export class Submission {
   #search = new BlockSearch();
   /** @type {Promise<void> | undefined} The first block after the last request for the record. */
   #nextBlock;
+  /** @type {api.Client | undefined} The connection whose node had the record in its pool in the last step. */
+  #pooledAt;
 
   /**
    * @param {Failover} failover
@@ -132,21 +115,39 @@ export class Submission {
         const outcome = await abortable(this.#step(), signal);
         if (outcome) return outcome;
 
-        // Many records that poll would leave no time to send the others.
-        const pause = backoff(attempt, signal, 20 + 2 * this.#queue.open.size);
-        const wakesUp = this.#nextBlock && this.#sent && attempt < maxWakeUps;
-        await (wakesUp ? Promise.race([pause, this.#nextBlock]) : pause);
+        await this.#pause(attempt);
         this.#nextBlock = undefined;
+        this.#pooledAt = undefined;
       }
     } catch (error) {
+      this.#queue.funds.forget();
+
       const pending = this.#pending;
-      const reason = messageOf(error) + (signal.aborted ? `: ${this.#refusal || this.#reason}` : "");
+      const { overload } = this.#queue.outbox;
+      const cause = this.#refusal || (overload && !this.#sent ? messageOf(overload) : this.#reason);
+      const reason = messageOf(error) + (signal.aborted ? `: ${cause}` : "");
 
       if (!pending && origin.signal.aborted) return this.#dropped(`nothing was sent: ${messageOf(error)}`);
       if (!pending) throw signal.aborted ? new Error(`nothing was sent: ${reason}`, { cause: error }) : error;
       if (!this.#sent) return this.#dropped(reason);
       return { state: "unknown", id: pending.id, reason, pending, ...(error instanceof ResetError && { reset: true }) };
     }
+  }
+
+  /** @param {number} attempt */
+  #pause(attempt) {
+    const { signal } = this.#options;
+    const { open, watcher } = this.#queue;
+    const pending = this.#pending;
+
+    if (this.#pooledAt && pending?.signer && open.size > 1) {
+      return abortable(watcher.wait({ client: this.#pooledAt, pending, signal }, this.#nextBlock), signal);
+    }
+
+    // Many records that poll would leave no time to send the others.
+    const pause = backoff(attempt, signal, 20 + 2 * open.size);
+    const wakesUp = this.#nextBlock && this.#sent && attempt < maxWakeUps;
+    return wakesUp ? Promise.race([pause, this.#nextBlock]) : pause;
   }
 
   async #step() {
@@ -162,9 +163,7 @@ export class Submission {
         confirmReverts(client).then((n) => (origin.reverts ??= n), () => {});
       }
 
-      const turn = this.#queue.turn.then(() => abortable(this.#start(client), this.#options.signal));
-      this.#queue.turn = turn.catch(() => {});
-      return await turn;
+      return await this.#start(client);
     } catch (error) {
       if (!isTemporary(error)) throw error;
       this.#report("unknown", messageOf(error));
@@ -172,12 +171,40 @@ export class Submission {
   }
 
   /**
-   * Makes the record and sends it.
+   * Waits for the turn, and then for the response to a new record.
    * @param {api.Client} client
    * @returns {Promise<Result | undefined>}
    */
   async #start(client) {
-    const { key, onpending, signal, origin } = this.#options;
+    const { key, signal } = this.#options;
+    const { funds } = this.#queue;
+    const earlierReads = funds.reads;
+    const endTurn = await takeTurn(this.#queue);
+
+    let outcome;
+    try {
+      outcome = await abortable(this.#useTurn(client, earlierReads, endTurn), signal);
+    } catch (error) {
+      funds.forget(); // before the next turn
+      throw error;
+    } finally {
+      endTurn();
+    }
+
+    const needsOtherTime = !outcome && !key && !this.#pending;
+    return needsOtherTime ? this.#start(client) : outcome;
+  }
+
+  /**
+   * Makes a record and sends it.
+   * @param {api.Client} client
+   * @param {number} earlierReads
+   * @param {() => void} endTurn
+   * @returns {Promise<Result | undefined>}
+   */
+  async #useTurn(client, earlierReads, endTurn) {
+    const { key, onpending, signal, origin, wait = true } = this.#options;
+    const { funds, outbox } = this.#queue;
     const { chain } = this.#failover;
     const { networkId = "" } = chain;
     const body = /** @type {api.RecordBody} */ (this.#body);
@@ -185,26 +212,24 @@ export class Submission {
     const isReverted = revertsOf(client) > (origin.reverts ?? Infinity);
     if (isReverted) return this.#dropped("nothing was sent: the network was reverted to a checkpoint");
 
+    await outbox.waitForRoom();
+    signal.throwIfAborted();
+
     /** @type {api.ChainRecord} */
     let record;
     let head;
+    let budget;
 
     if (key) {
-      const cost = costOf(body);
-      let funds = await this.#readFunds(client, key, cost);
+      const attended = () => this.#others();
+      const query = { client, chain, signer: key.account, wait, attended, outbox, origin, signal };
+      budget = await funds.cover(costOf(body), query, earlierReads);
 
-      // A block between the two requests takes a payment from the pool, although the balance lacks it.
-      if (cost > funds.left && this.#options.wait === false) funds = await this.#readFunds(client, key, cost);
-
-      const { account, others, left } = funds;
-      if (cost > left) {
+      const { account, left, nonce } = budget;
+      if (costOf(body) > left) {
         const after = left === account.balance ? `block ${account.head}` : "its pending records";
-        return this.#dropped(`amount is ${cost}: the sender has ${left} after ${after}`);
+        return this.#dropped(`amount is ${costOf(body)}: the sender has ${left} after ${after}`);
       }
-
-      // This node may lack records that were sent to another one.
-      let nonce = account.pendingNonce;
-      while (others.some((other) => other.nonce === nonce)) nonce++;
 
       record = signRecord({ ...body, t: signedTime(), nonce }, key, networkId);
       head = account.head;
@@ -223,77 +248,55 @@ export class Submission {
     signal.throwIfAborted();
     await onpending?.(JSON.parse(JSON.stringify(pending)));
 
+    budget?.take(record);
     this.#pending = pending;
-    const outcome = await this.#merge(client, pending);
-
-    const needsOtherTime = !key && !this.#pending;
-    return needsOtherTime ? this.#start(client) : outcome;
-  }
-
-  /**
-   * Returns the tokens that a signer has left. A call that does not wait may also spend those in the pool.
-   * @param {api.Client} client
-   * @param {api.Key} key
-   * @param {number} cost
-   */
-  async #readFunds(client, key, cost) {
-    const account = await client.call("balance", { account: key.account, minHeight: this.#failover.chain.height });
-    this.#options.origin.reverts ??= revertsOf(client);
-
-    const others = this.#others().filter(({ nonce = 0 }) => nonce >= account.nonce);
-
-    const earlier = [...others, ...(await this.#unattended(client, account, others))];
-    let left = account.balance - totalCost(earlier.filter((record) => !pays(record, key.account)));
-
-    if (cost > left && this.#options.wait === false) {
-      const pool = await readPool(client);
-      left += totalCost(pool.filter((record) => pays(record, key.account) && !isFrom(record, key.account)));
-    }
-    return { account, others, left: Math.max(0, left) };
-  }
-
-  /**
-   * Returns the pooled records of an account for which no call waits. A call that waits needs none of them, because it
-   * cancels its record if that turns out to be an overdraft.
-   * @param {api.Client} client
-   * @param {api.Balance} state
-   * @param {api.ChainRecord[]} attended
-   */
-  async #unattended(client, { account, nonce: first, pendingNonce }, attended) {
-    const known = new Set(attended.map(({ nonce = 0 }) => nonce).filter((nonce) => nonce < pendingNonce));
-    if (this.#options.wait !== false || known.size >= pendingNonce - first) return [];
-
-    const own = (await readPool(client)).filter((record) => isFrom(record, account));
-    return own.filter(({ nonce = 0 }) => nonce >= first && nonce < pendingNonce && !known.has(nonce));
+    return this.#merge(client, pending, endTurn);
   }
 
   /**
    * @param {api.Client} client
    * @param {api.Pending} pending
+   * @param {() => void} [onqueued]
    */
-  async #merge(client, pending) {
+  async #merge(client, pending, onqueued) {
     const { chain } = this.#failover;
+    const { key, signal } = this.#options;
     while (chain.starts.size > 0) await markStarts(chain, client);
 
     // After an abort, the caller has been told that nothing was sent.
-    this.#options.signal.throwIfAborted();
+    signal.throwIfAborted();
 
     if (isAbandoned(pending, revertsOf(client))) throw new ResetError(pending.networkId, pending.networkId);
 
-    const wasSent = this.#sent;
-    this.#sent = true;
     this.#expectBlock();
+    const response = this.#queue.outbox.send({
+      client,
+      record: pending.record,
+      signal,
+      wasExposed: this.#sent,
+      fill: key && pending.signer ? (nonce) => fillNonce(client, key, nonce, pending.networkId) : undefined,
+      onexposure: (isExposed) => (this.#sent = isExposed),
+      onoverload: (error) => this.#report("unknown", messageOf(error)),
+    });
+    onqueued?.();
 
     try {
-      await client.call("merge", { pool: [pending.record], details: false });
+      await response;
     } catch (error) {
-      // A node that stops responds with 503 even if it has forwarded the record.
-      if (hasStatus(error, 400, 403, 413, 429)) this.#sent = wasSent;
-      if (!hasStatus(error, 400, 403, 413)) throw error;
-
+      this.#queue.funds.forget();
+      if (signal.aborted || !hasStatus(error, 400, 403, 413)) throw error;
       return this.#rejected(/** @type {api.RejectedError} */ (error));
     }
 
+    return this.#pooled(client, pending);
+  }
+
+  /**
+   * @param {api.Client} client whose node has the record in its pool
+   * @param {api.Pending} pending
+   */
+  #pooled(client, pending) {
+    this.#pooledAt = client;
     this.#report("pooled");
     return this.#accepted(pending);
   }
@@ -346,8 +349,7 @@ export class Submission {
     const isHeldUp = found?.state === "pooled" && found.reason && this.#options.wait !== false;
     if (found?.state !== "pooled" || isHeldUp) return this.#recover(client, pending);
 
-    this.#report("pooled");
-    return this.#accepted(pending);
+    return this.#pooled(client, pending);
   }
 
   /**

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { GENESIS, Network, accountOf, connect, createKey, dataText, recordId, signRecord } from "posnet-client";
+import { GENESIS, Network, accountOf, connect, createKey, dataText, keyOf, recordId, signRecord } from "posnet-client";
 import { expect, fundedKey, open, otherURL, storedTransfer, tokens, urls } from "./fixture.js";
 
 test("an address can be a URL object, but must not be empty", async (t) => {
@@ -106,22 +106,11 @@ test("equal payments of one key through two nodes all count once", async (t) => 
   assert.equal((await clients[0].call("balance", { account: key.account, minHeight })).balance, 80);
 });
 
-test("concurrent payments do not wait for a block, and read the balance once each", async (t) => {
-  const network = open(t);
-  const key = await fundedKey(100, network);
-  const client = await network.client();
-  const original = client.call.bind(client);
+test("a key can be read from a file with a line end", () => {
+  const key = createKey();
 
-  // No payment learns of its block until all are sent.
-  const counts = { balance: 0, merge: 0 };
-  t.mock.method(client, "call", async (op, args) => {
-    counts[op]++;
-    return op === "record" && counts.merge < 20 ? { state: "pooled" } : original(op, args);
-  });
-
-  const outcomes = await Promise.all(Array.from({ length: 20 }, () => network.transfer(key, "dev1", 1)));
-  for (const outcome of outcomes) expect(outcome, "committed");
-  assert.equal(counts.balance, 20);
+  for (const end of ["\n", "\r\n"]) assert.deepEqual({ ...keyOf(key.secret + end) }, { ...key });
+  assert.throws(() => keyOf(`${key.secret}\n${key.secret}\n`), /32 bytes/);
 });
 
 test("one connection reports an invalid receiver as the node's rejection", async (t) => {
