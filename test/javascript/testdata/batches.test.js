@@ -141,23 +141,21 @@ test("calls that wait together notice that the node has dropped a record", async
   expect(outcomes[2], "committed");
 });
 
-test("records that were accepted despite a 503 are not signed again", async (t) => {
-  const network = open(t);
+test("records that were committed despite a 503 are not signed again", async (t) => {
+  const [network, other] = [open(t), open(t)];
   const key = await fundedKey(100, network);
 
+  let hasFailed = false;
   await intercept(network, async (send, number) => {
     await send();
-    if (number === 2) throw new RejectedError(503, "the node is stopping");
-  });
+    if (number === 1 || hasFailed) return;
 
-  // The lookups that follow find nothing, as on a node that lags, so the records are sent again.
-  const client = await network.client();
-  const { call } = client;
-  let misses = 20;
-  client.call = async (op, args) => {
-    if (op === "record" && misses-- > 0) throw new RejectedError(404, "the record is unknown");
-    return call(op, args);
-  };
+    hasFailed = true;
+    for (let account; !account || account.nonce < account.pendingNonce; await sleep(10)) {
+      account = await other.balance(key);
+    }
+    throw new RejectedError(503, "the node is stopping");
+  });
 
   let signatures = 0;
   const onpending = () => signatures++;
@@ -165,4 +163,20 @@ test("records that were accepted despite a 503 are not signed again", async (t) 
 
   for (const outcome of outcomes) expect(outcome, "committed");
   assert.deepEqual([signatures, await tokens(network, key)], [20, 80]);
+});
+
+test("calls that end after a 503 are unknown", async (t) => {
+  const network = open(t, idleURL);
+  await intercept(network, async (send) => {
+    await send();
+    throw new RejectedError(503, "the node is stopping");
+  });
+
+  const outcomes = await Promise.all(times(5, () => {
+    const call = new AbortController();
+    return network.transfer("dev6", "dev1", 1, { signal: call.signal, onprogress: () => call.abort() });
+  }));
+
+  for (const outcome of outcomes) expect(outcome, "unknown", /stopping/);
+  assert.deepEqual(await readyAmounts(network, "dev6"), [1, 1, 1, 1, 1]);
 });
