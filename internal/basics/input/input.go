@@ -9,13 +9,18 @@ import (
 	"errors"
 	"io"
 	"os"
+	"sync"
 )
 
 // ErrInterrupted ends a wait for input.
 var ErrInterrupted = errors.New("interrupted while waiting for input")
 
-// process ends with the first signal. Like that signal, it belongs to the whole process, so the parsers of files need no context.
-var process, interrupt = context.WithCancel(context.Background())
+// interrupted is closed at the first signal. Like that signal, it belongs to the whole process, so the parsers of files need
+// no context.
+var (
+	interrupted = make(chan struct{})
+	interrupt   = sync.OnceFunc(func() { close(interrupted) })
+)
 
 // Interrupt ends all present and future waits for input. A program calls it at its first signal.
 func Interrupt() { interrupt() }
@@ -34,7 +39,7 @@ func Await[T any](ctx context.Context, read func() (T, error)) (T, error) {
 	case err := <-done:
 		return value, err
 	case <-ctx.Done():
-	case <-process.Done():
+	case <-interrupted:
 	}
 	return none, ErrInterrupted
 }
@@ -55,10 +60,10 @@ func ReadFile(path string, read func(io.Reader) ([]byte, error)) ([]byte, error)
 	if info, err := os.Stat(path); err != nil || info.Mode().IsRegular() {
 		return openAndRead()
 	}
-	return Await(process, openAndRead)
+	return Await(context.Background(), openAndRead)
 }
 
 // ReadStdin is like ReadFile for standard input.
 func ReadStdin(read func(io.Reader) ([]byte, error)) ([]byte, error) {
-	return Await(process, func() ([]byte, error) { return read(os.Stdin) })
+	return Await(context.Background(), func() ([]byte, error) { return read(os.Stdin) })
 }
