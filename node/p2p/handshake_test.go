@@ -153,7 +153,7 @@ func TestUnknownAndUnexpectedKeys(t *testing.T) {
 		end, _ := other.next(t, VoteLink)
 		end.send(rawHello(VoteLink).encode())
 		want := "dialed key " + testKey(1).Public().Short() + ", but reached key " + testKey(2).Public().Short()
-		if _, closed := end.receive(); closed == nil || closed.Text != want {
+		if _, closed := end.receive(); closed == nil || !strings.HasSuffix(closed.Text, want) {
 			t.Errorf("the close frame for the wrong peer is %v, want %q", closed, want)
 		}
 		eventually(t, "a warning is logged", func() bool { return strings.Contains(dialing.logs.String(), want) })

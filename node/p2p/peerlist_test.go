@@ -122,7 +122,7 @@ func TestPeerAddressChange(t *testing.T) {
 	other := newNode(t, 2, func(c *Config) { c.Listen, c.Allowed = address, allow(0) })
 	other.Start()
 	eventually(t, "the wrong key is reported", func() bool {
-		return strings.Contains(node.Peers()[0].LastError, "at this address, got")
+		return strings.Contains(node.Peers()[0].LastError, "but reached key "+other.key.Short())
 	})
 	node.setPeers(t, other)
 	waitAllUp(t, []*testNode{node, other})
