@@ -26,9 +26,11 @@ type verification struct {
 	genesis *genesis.Genesis
 	source  source.Source
 	trusted *TrustedBlock
+	// originals has the receipts of blocks that are already verified, by height.
+	originals map[uint64]*replay.Receipt
 	// onBlock is called after each verified block, in order. Its error ends the verification like an
 	// error of the chain.
-	onBlock func(Progress) error
+	onBlock func(*replay.Block, Progress) error
 
 	chain   *replay.Chain   // nil until the first block of a pruned source
 	head    validation.Head // newest verified block
@@ -128,6 +130,7 @@ func (v *verification) verifyBlocks(ctx context.Context) error {
 	var batch []*replay.Block
 	records := 0
 	err := v.source.Read(ctx, func(b *replay.Block) error {
+		b.Original = v.originals[b.Header.Height]
 		batch, records = append(batch, b), records+len(b.Records)
 		if len(batch) < batchBlocks && records < batchRecords {
 			return nil
@@ -216,7 +219,7 @@ func (v *verification) count(b *replay.Block) error {
 	if err := v.checkTrusted(); err != nil {
 		return err
 	}
-	return v.onBlock(Progress{Source: v.source, Head: v.head, Records: v.records})
+	return v.onBlock(b, Progress{Source: v.source, Head: v.head, Records: v.records})
 }
 
 // checkTrusted compares the head with the trusted block if it has the same height.

@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/node/validation"
+	"github.com/posnet/posnet/node/validation/replay"
 )
 
 // TrustedBlock identifies a block that the user trusts.
@@ -42,27 +43,28 @@ func Run(ctx context.Context, g *genesis.Genesis, sources []source.Source, trust
 	slices.SortStableFunc(sources, func(a, b source.Source) int {
 		return cmp.Or(cmp.Compare(b.Head(), a.Head()), cmp.Compare(a.EarliestHeight(), b.EarliestHeight()))
 	})
-	longest := map[uint64]types.Hash{} // block hashes of the first source by height, if there are others
+	longest := map[uint64]*replay.Receipt{} // of the blocks of the first source by height, if there are others
 	r := &Report{Sound: true, Network: Network{Name: g.Name, ID: g.Network()}}
 	for i, s := range sources {
 		overlaps := i == 0
-		v := &verification{genesis: g, source: s, trusted: trusted, onBlock: func(p Progress) error {
+		v := &verification{genesis: g, source: s, trusted: trusted, originals: longest}
+		v.onBlock = func(b *replay.Block, p Progress) error {
 			if onBlock != nil {
 				onBlock(p)
 			}
 			want, found := longest[p.Head.Height]
 			switch {
 			case i == 0 && len(sources) > 1:
-				longest[p.Head.Height] = p.Head.Hash
-			case found && want != p.Head.Hash:
+				longest[p.Head.Height] = b.Receipt()
+			case found && want.Block != p.Head.Hash:
 				return &validation.ValidationError{
 					Height: p.Head.Height, Field: "block", Reason: fmt.Sprintf("it differs from the block in %s, and both are certified: the chain has forked", sources[0].Label()),
-					Expected: want.String(), Found: p.Head.Hash.String(),
+					Expected: want.Block.String(), Found: p.Head.Hash.String(),
 				}
 			}
 			overlaps = overlaps || found
 			return nil
-		}}
+		}
 		if err := v.run(ctx); err != nil {
 			return nil, err
 		}

@@ -16,6 +16,8 @@ type Block struct {
 	Certificate *types.Certificate
 	// Context contains the rules for the block: validators and draw. Chain.Add sets it.
 	Context *validation.HeightContext
+	// Original, if not nil, is the receipt of a valid block of which this one may be a copy. It never changes a result.
+	Original *Receipt
 
 	records []types.VerifiedRecord // set by Chain.Check
 	claim   validation.VRFClaim    // set by Chain.Add
@@ -97,6 +99,15 @@ func (c *Chain) Check(b *Block) error {
 	if b.CheckBody() != nil {
 		return &validation.ValidationError{Height: b.Header.Height, Field: "records", Reason: "they do not match their number and Merkle root in the header"}
 	}
+
+	if b.Original.coversRecords(b) {
+		b.records = make([]types.VerifiedRecord, len(b.Records))
+		for i, r := range b.Records {
+			b.records[i] = types.AssumeRecordVerified(r)
+		}
+		return nil
+	}
+
 	var errs []error
 	b.records, errs = c.verifier.Verify(b.Records)
 	return validation.FirstRecordError(b.Header.Height, errs)
@@ -136,10 +147,14 @@ func (c *Chain) Add(b *Block) error {
 // Verify verifies the VRF proof and the certificate after Chain.Add. It can run concurrently with the
 // methods of the chain.
 func (b *Block) Verify() error {
-	if !b.lacksSeed {
+	if !b.lacksSeed && !b.Original.coversClaim(b) {
 		if _, err := b.claim.Verify(); err != nil {
 			return err
 		}
+	}
+
+	if b.Original.coversCertificate(b) {
+		return validation.CheckQuorum(b.Header.Height, b.Header.Hash(), b.Context.Validators, b.Certificate)
 	}
 	return validation.CheckCertificate(b.Header.Network, b.Header.Height, b.Header.Hash(), b.Context.Validators, b.Certificate)
 }
