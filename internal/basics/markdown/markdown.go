@@ -10,20 +10,18 @@ import (
 // repositoryURL begins the links of pages that are also read outside of the repository.
 const repositoryURL = "https://github.com/posnet/posnet"
 
-// The first alternatives of these patterns consume code, which can look like a link or a heading.
-var (
-	codeOrLink    = regexp.MustCompile("(?s:```.*?```)|`[^`\n]*`|(!?)\\[((?:`[^`\n]*`|[^][`])*)\\]\\(([^)\\s]+)\\)")
-	codeOrHeading = regexp.MustCompile("(?s:```.*?```)|(?m:^(#+) (.+)$)")
-)
+// fence begins and ends a block of code.
+const fence = "```"
+
+// leadingLink matches a link or picture at the beginning of a text. Its label can contain code.
+var leadingLink = regexp.MustCompile("^(!?)\\[((?:`[^`\n]*`|[^][`])*)\\]\\(([^)\\s]+)\\)")
 
 // Relink rewrites the links of a page to the files of the repository. page and file are paths from its root.
 // locate returns where the reader finds a file. A link to a file that the reader lacks becomes text that names the file.
 func Relink(page, text string, locate func(file string) (target string, ok bool)) string {
-	return codeOrLink.ReplaceAllStringFunc(text, func(match string) string {
-		parts := codeOrLink.FindStringSubmatch(match)
-		imageMark, label := parts[1], parts[2]
-		address, _, _ := strings.Cut(parts[3], "#")
-		anchor := parts[3][len(address):]
+	return replaceLinks(text, func(match, imageMark, label, destination string) string {
+		address, _, _ := strings.Cut(destination, "#")
+		anchor := destination[len(address):]
 
 		file, isOwn := resolve(page, address)
 		if !isOwn {
@@ -59,10 +57,47 @@ func resolve(page, address string) (file string, ok bool) {
 
 // WithoutLinks replaces each link and picture with its label.
 func WithoutLinks(text string) string {
-	return codeOrLink.ReplaceAllStringFunc(text, func(match string) string {
-		if isCode := strings.HasPrefix(match, "`"); isCode {
-			return match
+	return replaceLinks(text, func(_, _, label, _ string) string { return label })
+}
+
+// replaceLinks replaces each link and picture outside of code. It applies the pattern only where one can begin, which is many times
+// faster than a search with it.
+func replaceLinks(text string, replace func(match, imageMark, label, destination string) string) string {
+	var out strings.Builder
+
+	for {
+		start := strings.IndexAny(text, "`![")
+		if start < 0 {
+			return out.String() + text
 		}
-		return codeOrLink.FindStringSubmatch(match)[2]
-	})
+		out.WriteString(text[:start])
+		text = text[start:]
+
+		if code, ok := leadingCode(text); ok {
+			out.WriteString(code)
+			text = text[len(code):]
+		} else if parts := leadingLink.FindStringSubmatch(text); parts != nil {
+			out.WriteString(replace(parts[0], parts[1], parts[2], parts[3]))
+			text = text[len(parts[0]):]
+		} else {
+			out.WriteByte(text[0])
+			text = text[1:]
+		}
+	}
+}
+
+// leadingCode returns the block or span of code at the beginning of a text, with its marks. A span ends in its line.
+func leadingCode(text string) (code string, ok bool) {
+	for _, mark := range []string{fence, "`"} {
+		rest, isOpened := strings.CutPrefix(text, mark)
+		if !isOpened {
+			continue
+		}
+
+		content, _, isClosed := strings.Cut(rest, mark)
+		if isClosed && (mark == fence || !strings.Contains(content, "\n")) {
+			return text[:len(content)+2*len(mark)], true
+		}
+	}
+	return "", false
 }

@@ -12,6 +12,7 @@ func TestRelink(t *testing.T) {
 		"![a](x.png)":                                      "(a)",
 		"[a](#b) [c](https://example.org)":                 "[a](#b) [c](https://example.org)",
 		"`f[a](b)`\n```\nf[a](b)\n```":                     "`f[a](b)`\n```\nf[a](b)\n```",
+		"`\n[a](api.md)! [b] `":                            "`\n[a](here)! [b] `",
 	} {
 		if got := Relink("docs/cli.md", text, locate); got != want {
 			t.Errorf("%q became %q, want %q", text, got, want)

@@ -18,25 +18,33 @@ type Part struct {
 
 // Parts splits a page at its headings. It omits any text before the first one.
 func Parts(text string) (parts []Part) {
-	var start int
+	var start, next int // the offsets of the last heading, and of the next line
+	var isCode bool
 	repeats := map[string]int{}
 
-	for _, match := range codeOrHeading.FindAllStringSubmatchIndex(text, -1) {
-		if isCode := match[2] < 0; isCode {
+	for line := range strings.Lines(text) {
+		offset := next
+		next += len(line)
+		if strings.Count(line, fence)%2 == 1 {
+			isCode = !isCode
+		}
+
+		marks, title, _ := strings.Cut(strings.TrimSuffix(line, "\n"), " ")
+		isHeading := marks != "" && strings.Trim(marks, "#") == "" && title != ""
+		if isCode || !isHeading {
 			continue
 		}
 		if len(parts) > 0 {
-			parts[len(parts)-1].Text = text[start:match[0]]
+			parts[len(parts)-1].Text = text[start:offset]
 		}
 
-		marks, title := text[match[2]:match[3]], text[match[4]:match[5]]
 		anchor := Anchor(title)
 		if earlier := repeats[anchor]; earlier > 0 {
 			anchor = fmt.Sprintf("%s-%d", anchor, earlier)
 		}
 		repeats[Anchor(title)]++
 
-		start = match[0]
+		start = offset
 		parts = append(parts, Part{Level: len(marks), Title: title, Anchor: anchor, Text: text[start:]})
 	}
 

@@ -61,12 +61,14 @@ func (s section) argument() string {
 
 // excerpt returns a line with the text around a word. A section about the word is best described by its beginning.
 func (m match) excerpt(word string) string {
+	prose := strings.Join(strings.Fields(m.prose), " ")
+
 	var position int
-	if found := wordPattern(word).FindStringIndex(m.prose); found != nil && m.titleShare == 0 {
+	if found := wordPattern(word).FindStringIndex(prose); found != nil && m.titleShare == 0 {
 		position = found[0]
 	}
 
-	before := []rune(m.prose[:position])
+	before := []rune(prose[:position])
 	start := len(before)
 	for start > 0 && ansi.StringWidth(string(before[start-1:])) <= leadColumns {
 		start--
@@ -80,7 +82,7 @@ func (m match) excerpt(word string) string {
 		text = "…" + text
 	}
 
-	if text += m.prose[position:]; text == "" { // the section has only subsections
+	if text += prose[position:]; text == "" { // the section has only subsections
 		return m.Title
 	}
 	return ansi.Truncate(text, excerptColumns, "…")

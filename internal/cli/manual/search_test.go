@@ -61,9 +61,9 @@ func TestSearchSelectsAndOrders(t *testing.T) {
 // Looking for each word of a pasted text in each section takes many seconds.
 func TestSearchEndsAtMissingWord(t *testing.T) {
 	s := section{Part: markdown.Parts("# Guide\nAn upgrade takes time.\n")[0]}
-	var unusable *regexp.Regexp
+	var unusable term
 
-	if _, ok := matchSection(s, []*regexp.Regexp{wordPattern("upgrade"), wordPattern("disk"), unusable}); ok {
+	if _, ok := matchSection(s, []term{newTerm("upgrade"), newTerm("disk"), unusable}); ok {
 		t.Error("the section matches without one of the words")
 	}
 }
