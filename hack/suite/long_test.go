@@ -125,6 +125,7 @@ var otherTargets = map[string]string{
 	"bench-operator": "a measurement",
 	"bench-start":    "a measurement",
 	"bench-helpers":  "a measurement",
+	"bench-costs":    "a measurement",
 	"scale":          "a measurement",
 	"pgo":            "a measurement",
 }
