@@ -66,7 +66,8 @@ func (f Files) load() (o Options, err error) {
 	}
 	o.Config = o.ConfigFile.Config()
 	o.Reverts, _ = revertfile.Read(filepath.Dir(f.Genesis)) // posnet up reports an error, and elsewhere the file is not ours
-	if o.Reverts > 0 {                                      // the id of a large genesis takes long to compute
+
+	if o.Reverts > 0 { // the id of a large genesis takes long to compute
 		if last, ok := revertfile.ReadLast(filepath.Dir(f.Genesis), o.Genesis.Network(), o.Reverts); ok {
 			o.LastRevert = &message.Revert{Checkpoint: last.Checkpoint, Height: last.Height}
 		}
