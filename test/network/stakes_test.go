@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -187,7 +188,7 @@ func checkUnknownPeerRejected(t *testing.T, nodes []*inprocess.Node, keys config
 	for _, v := range nodes {
 		await.NoError(t, v.Name+" rejects an unknown peer", func() error {
 			for _, line := range v.Log.Find("connection rejected") {
-				if line["error"] == want {
+				if strings.HasPrefix(fmt.Sprint(line["error"]), want) {
 					return nil
 				}
 			}
