@@ -116,3 +116,30 @@ func TestKeysOfEarlierChain(t *testing.T) {
 		t.Errorf("the issue does not name the host with the old Secret: %s: %s", issue.Reason, issue.Message)
 	}
 }
+
+// Another process may get the key of a pod that has exited.
+func TestHasExited(t *testing.T) {
+	ended := corev1.ContainerStatus{State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}}}
+	running := corev1.ContainerStatus{State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}}
+
+	for name, tt := range map[string]struct {
+		phase      corev1.PodPhase
+		disruption string
+		containers []corev1.ContainerStatus
+		want       bool
+	}{
+		"it has succeeded":        {corev1.PodSucceeded, "", []corev1.ContainerStatus{ended}, true},
+		"it was evicted":          {corev1.PodFailed, "EvictionByEvictionAPI", []corev1.ContainerStatus{ended, ended}, true},
+		"it will restart":         {corev1.PodRunning, "", []corev1.ContainerStatus{ended}, false},
+		"a container still runs":  {corev1.PodFailed, "", []corev1.ContainerStatus{ended, running}, false},
+		"no kubelet has reported": {corev1.PodFailed, "", nil, false},
+		"its Node was deleted":    {corev1.PodFailed, "DeletionByPodGC", []corev1.ContainerStatus{ended}, false},
+	} {
+		disruption := corev1.PodCondition{Type: corev1.DisruptionTarget, Status: corev1.ConditionTrue, Reason: tt.disruption}
+		status := corev1.PodStatus{Phase: tt.phase, ContainerStatuses: tt.containers, Conditions: []corev1.PodCondition{disruption}}
+
+		if got := HasExited(&corev1.Pod{Status: status}); got != tt.want {
+			t.Errorf("%s: got %t", name, got)
+		}
+	}
+}
