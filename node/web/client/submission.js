@@ -379,6 +379,8 @@ export class Submission {
       return this.#merge(client, pending);
     } else if (!signer || !this.#options.key) {
       throw new Error(`a node has dropped the record, but without a key it cannot be canceled: ${this.#refusal}`);
+    } else {
+      this.#report("unknown", this.#refusal); // until the block that cancels it
     }
 
     const lastToFill = this.#refusal ? nonce : nonce - 1;
