@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/posnet/posnet/internal/basics/plot"
 	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/node/lottery/audit"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -22,6 +23,22 @@ const (
 	testsHeight  = 320
 	nameWidth    = 7.5 // of one character in a row's name
 )
+
+// Colors of the charts.
+const (
+	black = "#000"
+	blue  = "#1f5fa8"
+	red   = "#c0392b"
+	shade = "#d6e4f2" // where a fair lottery's result is expected
+)
+
+// resultColor is the color of a test result, which is expected or not.
+func resultColor(expected bool) string {
+	if expected {
+		return blue
+	}
+	return red
+}
 
 // CheckPicture returns an error if no picture can be written to a file of this name.
 func CheckPicture(path string) error {
@@ -47,12 +64,12 @@ func (r *Report) Picture(path string) error {
 func (r *Report) picture() []byte {
 	rows := r.rows()
 	testsTop := float64(rowsTop + rowHeight*max(len(rows), 1) + 60)
-	s := newSVG(pictureWidth, testsTop+testsHeight)
+	s := plot.New(pictureWidth, testsTop+testsHeight)
 	r.drawCounts(s, rows)
 	const width, height = pictureWidth/2 - 70, testsHeight - 90
-	r.drawUniformity(&chart{svg: s, left: 50, top: testsTop + 30, width: width, height: height, xMax: 1, yMax: 1})
-	r.drawSerialCorrelation(&chart{svg: s, left: pictureWidth/2 + 40, top: testsTop + 30, width: width, height: height, yMax: 1.1})
-	return s.bytes()
+	r.drawUniformity(&plot.Chart{Picture: s, Left: 50, Top: testsTop + 30, Width: width, Height: height, XMax: 1, YMax: 1})
+	r.drawSerialCorrelation(&plot.Chart{Picture: s, Left: pictureWidth/2 + 40, Top: testsTop + 30, Width: width, Height: height, YMax: 1.1})
+	return s.Bytes()
 }
 
 // rows are the participants shown, from top to bottom.
@@ -65,46 +82,46 @@ func (r *Report) rows() []message.ParticipantStats {
 	return rows
 }
 
-func (r *Report) drawCounts(s *svg, rows []message.ParticipantStats) {
+func (r *Report) drawCounts(s *plot.Picture, rows []message.ParticipantStats) {
 	f, verdict := &r.Fairness, lotteryVerdict(r.Fairness)
 	draws := printable.Count(f.Draws, "draw")
-	s.text(pictureWidth/2, 22, "middle", 15, fmt.Sprintf("%s: %s, %s (p = %.3g)", r.Network.Name, draws, verdict, f.PValue))
-	s.text(pictureWidth/2, 42, "middle", 12, fmt.Sprintf("fit p = %.3g, uniformity p = %.3g, serial correlation p = %.3g", f.GoodnessOfFit.PValue, f.Uniformity.PValue, f.Serial.PValue))
-	c := &chart{svg: s, top: rowsTop, height: float64(rowHeight * max(len(rows), 1)), xMax: 1, yMin: float64(max(len(rows), 1))}
+	s.Text(pictureWidth/2, 22, "middle", 15, fmt.Sprintf("%s: %s, %s (p = %.3g)", r.Network.Name, draws, verdict, f.PValue))
+	s.Text(pictureWidth/2, 42, "middle", 12, fmt.Sprintf("fit p = %.3g, uniformity p = %.3g, serial correlation p = %.3g", f.GoodnessOfFit.PValue, f.Uniformity.PValue, f.Serial.PValue))
+	c := &plot.Chart{Picture: s, Top: rowsTop, Height: float64(rowHeight * max(len(rows), 1)), XMax: 1, YMin: float64(max(len(rows), 1))}
 	longest := 0
 	for _, p := range rows {
 		longest = max(longest, len(p.Name))
-		c.xMax = max(c.xMax, 1.03*float64(max(p.Observed, rangeOfLuck(p, f.Confidence).high))) // no bar ends at the edge
+		c.XMax = max(c.XMax, 1.03*float64(max(p.Observed, rangeOfLuck(p, f.Confidence).high))) // no bar ends at the edge
 	}
-	c.left = 20 + nameWidth*float64(longest)
-	c.width = pictureWidth - 20 - c.left
-	c.axis(fmt.Sprintf("draws: dot, drawn; cross, expected by stake; bar, range of luck (%g%%)", 100*f.Confidence))
+	c.Left = 20 + nameWidth*float64(longest)
+	c.Width = pictureWidth - 20 - c.Left
+	c.Axis(fmt.Sprintf("draws: dot, drawn; cross, expected by stake; bar, range of luck (%g%%)", 100*f.Confidence))
 	for i, p := range rows {
 		y := float64(i) + 0.5
-		s.text(c.left-8, c.y(y)+4, "end", 12, p.Name)
+		s.Text(c.Left-8, c.Y(y)+4, "end", 12, p.Name)
 		luck := rangeOfLuck(p, f.Confidence)
 		color := resultColor(luck.contains(p.Observed))
-		c.line(color, 4, point{float64(luck.low), y}, point{float64(luck.high), y})
-		s.circle(c.x(float64(p.Observed)), c.y(y), 6, color)
-		s.cross(c.x(p.Expected), c.y(y), 6)
+		c.Line(color, 4, plot.At(float64(luck.low), y), plot.At(float64(luck.high), y))
+		s.Circle(c.X(float64(p.Observed)), c.Y(y), 6, color)
+		s.Cross(c.X(p.Expected), c.Y(y), 6, black)
 	}
 }
 
 // drawUniformity compares the distribution of the draws with the diagonal of a fair lottery.
-func (r *Report) drawUniformity(c *chart) {
+func (r *Report) drawUniformity(c *plot.Chart) {
 	f := &r.Fairness
-	c.title(fmt.Sprintf("Distribution of the draws: Kolmogorov-Smirnov p = %.3g", f.Uniformity.PValue))
+	c.Title(fmt.Sprintf("Distribution of the draws: Kolmogorov-Smirnov p = %.3g", f.Uniformity.PValue))
 	if f.Draws > 0 {
 		band := audit.UniformityBand(f.Draws)
-		c.area(point{0, 0}, point{0, band}, point{1 - band, 1}, point{1, 1}, point{1, 1 - band}, point{band, 0})
-		c.line(gray, 1, point{0, 0}, point{1, 1})
-		curve := make([]point, len(r.distribution))
+		c.Area(shade, plot.At(0, 0), plot.At(0, band), plot.At(1 - band, 1), plot.At(1, 1), plot.At(1, 1 - band), plot.At(band, 0))
+		c.Line(plot.Gray, 1, plot.At(0, 0), plot.At(1, 1))
+		curve := make([]plot.Point, len(r.distribution))
 		for i, y := range r.distribution {
-			curve[i] = point{float64(i) / float64(len(r.distribution)-1), y}
+			curve[i] = plot.At(float64(i) / float64(len(r.distribution)-1), y)
 		}
-		c.line(resultColor(f.Uniformity.Statistic <= band), 2, curve...)
+		c.Line(resultColor(f.Uniformity.Statistic <= band), 2, curve...)
 	}
-	c.axis(fmt.Sprintf("draw / total stake; band: %g%% of fair lotteries", 100*audit.Confidence))
+	c.Axis(fmt.Sprintf("draw / total stake; band: %g%% of fair lotteries", 100*audit.Confidence))
 }
 
 // quantile is the number of standard deviations on each side of the mean that contain
@@ -113,22 +130,22 @@ var quantile = math.Sqrt2 * math.Erfinv(audit.Confidence)
 
 // drawSerialCorrelation compares the correlation of each draw with the next one to its
 // normal distribution in a fair lottery.
-func (r *Report) drawSerialCorrelation(c *chart) {
+func (r *Report) drawSerialCorrelation(c *plot.Chart) {
 	f := &r.Fairness
 	deviation := 1 / math.Sqrt(max(float64(f.Draws)-1, 1))
 	inside := quantile * deviation
-	c.xMax = 1.15 * max(4*deviation, math.Abs(f.Serial.Statistic))
-	c.xMin = -c.xMax
-	c.title(fmt.Sprintf("Each draw and the next: serial correlation p = %.3g", f.Serial.PValue))
-	c.area(point{-inside, 0}, point{-inside, c.yMax}, point{inside, c.yMax}, point{inside, 0})
-	var bell []point
+	c.XMax = 1.15 * max(4*deviation, math.Abs(f.Serial.Statistic))
+	c.XMin = -c.XMax
+	c.Title(fmt.Sprintf("Each draw and the next: serial correlation p = %.3g", f.Serial.PValue))
+	c.Area(shade, plot.At(-inside, 0), plot.At(-inside, c.YMax), plot.At(inside, c.YMax), plot.At(inside, 0))
+	var bell []plot.Point
 	for i := range 201 {
-		x := c.xMin + (c.xMax-c.xMin)*float64(i)/200
-		bell = append(bell, point{x, math.Exp(-x * x / (2 * deviation * deviation))})
+		x := c.XMin + (c.XMax-c.XMin)*float64(i)/200
+		bell = append(bell, plot.At(x, math.Exp(-x * x / (2 * deviation * deviation))))
 	}
-	c.line(gray, 1, bell...)
+	c.Line(plot.Gray, 1, bell...)
 	if f.Draws > 1 {
-		c.line(resultColor(math.Abs(f.Serial.Statistic) <= inside), 4, point{f.Serial.Statistic, 0}, point{f.Serial.Statistic, 1})
+		c.Line(resultColor(math.Abs(f.Serial.Statistic) <= inside), 4, plot.At(f.Serial.Statistic, 0), plot.At(f.Serial.Statistic, 1))
 	}
-	c.axis(fmt.Sprintf("correlation; band: %g%% of fair lotteries", 100*audit.Confidence))
+	c.Axis(fmt.Sprintf("correlation; band: %g%% of fair lotteries", 100*audit.Confidence))
 }
