@@ -1,8 +1,6 @@
 package marks
 
 import (
-	"bytes"
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -13,11 +11,9 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/internal/basics/atomicfile"
+	"github.com/posnet/posnet/internal/basics/spreadsheet"
 	"github.com/posnet/posnet/internal/cli/testreport"
 )
-
-// byteOrderMark makes Excel read the file as UTF-8.
-const byteOrderMark = "\ufeff"
 
 // Row is the result of one student. All texts are printable lines.
 type Row struct {
@@ -84,14 +80,8 @@ func (s *Sheet) unusedPath(kind string) string {
 }
 
 func (s *Sheet) write() error {
-	text := bytes.NewBufferString(byteOrderMark)
-	w := csv.NewWriter(text)
-	w.UseCRLF = true
-	if err := w.WriteAll(append([][]string{s.header()}, s.rows...)); err != nil {
-		return err
-	}
-
-	if err := atomicfile.Write(s.Path, text.Bytes(), 0o644); err != nil {
+	text := spreadsheet.Encode(append([][]string{s.header()}, s.rows...))
+	if err := atomicfile.Write(s.Path, text, 0o644); err != nil {
 		return fmt.Errorf("cannot write the marks to %s: %w", s.Path, err)
 	}
 	return nil
@@ -151,10 +141,6 @@ func remark(row Row) string {
 }
 
 var (
-	// formula matches what a spreadsheet would evaluate, also in the full-width forms of East Asian versions.
-	formula = regexp.MustCompile(`^\s*[-=+@－＝＋＠]`)
-	// innerFormula matches one after the separator of spreadsheets in many European settings.
-	innerFormula = regexp.MustCompile(`(;[\s"]*)([-=+@])`)
 	// number matches what a spreadsheet may take for a number, a date or a time. It would drop the zeros of 007.
 	number = regexp.MustCompile(`^\s*[0-9][-0-9.,:/eE% ]*$`)
 	// exactInteger matches the numbers that it shows unchanged.
@@ -163,11 +149,8 @@ var (
 
 // asText puts an apostrophe before a text that a spreadsheet would not show as it is.
 func asText(text string) string {
-	text = innerFormula.ReplaceAllString(text, "$1'$2")
-
-	isAltered := number.MatchString(text) && !exactInteger.MatchString(text)
-	if isAltered || formula.MatchString(text) {
+	if isAltered := number.MatchString(text) && !exactInteger.MatchString(text); isAltered {
 		return "'" + text
 	}
-	return text
+	return spreadsheet.Text(text)
 }
