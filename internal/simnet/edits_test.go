@@ -176,7 +176,7 @@ func (e *editor) countStarts() (starts int) {
 
 // look lets time pass, and checks that the network reports nothing false.
 func (e *editor) look() {
-	e.must(e.advance(editPollInterval))
+	e.must(e.Advance(editPollInterval))
 	e.observe()
 
 	if strings.Contains(e.progress, "Correct the spec") {

@@ -10,8 +10,13 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// loadInterval is the time between two requests of the load generator.
-const loadInterval = 50 * time.Millisecond
+// The generator sends each transfer when it is due, within the same limits as outside the simulator.
+const (
+	// minSendInterval combines transfers into one request at high rates.
+	minSendInterval = 2 * time.Millisecond
+	// maxSendInterval limits the delay of retries at low rates.
+	maxSendInterval = 50 * time.Millisecond
+)
 
 // startLoad creates the generator.
 func (n *network) startLoad(rate int) {
@@ -19,7 +24,32 @@ func (n *network) startLoad(rate int) {
 		Rate: rate, Nodes: len(n.planned.Nodes), Network: n.id, FaucetMax: n.genesis.Params.FaucetMax,
 		Seed: types.Hash(n.key("load", "").Public()),
 	})
-	n.OnCommit(func(b *types.Block) { n.load.OnBlock(b.Header.Height, b.Records, n.now()) })
+	n.OnCommit(n.accountForBlock)
+	n.scheduleLoad(maxSendInterval)
+}
+
+// accountForBlock also wakes the generator, because the block that funds its accounts makes the first transfer due.
+func (n *network) accountForBlock(b *types.Block) {
+	n.load.OnBlock(b.Header.Height, b.Records, n.now())
+	n.scheduleLoad(0)
+}
+
+// scheduleLoad sets the time at which the generator sends next, and cancels the earlier one.
+func (n *network) scheduleLoad(delay time.Duration) {
+	n.loadTimer++
+	timer := n.loadTimer
+
+	n.After(delay, func() {
+		if timer != n.loadTimer {
+			return
+		}
+		if n.orders.Load {
+			n.sendLoad()
+		}
+
+		untilDue := n.load.NextDue(n.now()).Sub(n.now()) + time.Microsecond // the generator counts whole microseconds
+		n.scheduleLoad(min(max(untilDue, minSendInterval), maxSendInterval))
+	})
 }
 
 // growLoad lets the generator use the nodes that an edit has added.

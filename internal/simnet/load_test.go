@@ -3,9 +3,11 @@ package simnet
 import (
 	"bytes"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -92,7 +94,7 @@ func checkTransfers(t *testing.T, o Options) {
 
 	counts := transferCounts{}
 	n.OnCommit(func(b *types.Block) {
-		n.load.OnBlock(b.Header.Height, b.Records, n.now())
+		n.accountForBlock(b)
 
 		height := int64(b.Header.Height)
 		total := counts[height-1]
@@ -129,6 +131,32 @@ func checkTransfers(t *testing.T, o Options) {
 	for _, sample := range status.Timeline {
 		if sum += sample.Committed; sum != counts[sample.Height] {
 			t.Fatalf("the timeline has %d transfers up to height %d, want %d", sum, sample.Height, counts[sample.Height])
+		}
+	}
+}
+
+// One validator sends no message, so all of its latency would be the wait of the generator.
+func TestTransfersAreSentWhenTheyAreDue(t *testing.T) {
+	t.Parallel()
+
+	const network = `{apiVersion: posnet.dev/v1alpha1, kind: PosNetwork, metadata: {name: net}, spec: {
+  validators: [{name: alice, stake: 1}], builder: {when: "pool.size >= 1"}, consensus: {minBlockInterval: 0s},
+  faucet: {enabled: true}}}`
+
+	for _, rate := range []int32{1, 7, 60} {
+		n, err := manifest.Read("net", strings.NewReader(network))
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		test := &v1alpha1.PosTest{Spec: v1alpha1.PosTestSpec{Network: "net", Load: &v1alpha1.TestLoad{Rate: rate}}}
+		test.Spec.Steps = []v1alpha1.TestStep{{Name: "measure", For: metav1.Duration{Duration: 3 * time.Second}}}
+		if err := Run(t.Context(), Options{Network: n, Test: test, Seed: uint64(rate)}); err != nil {
+			t.Fatal(err)
+		}
+
+		if load := test.Status.Steps[0].Load; load.Committed < 2*int64(rate) || load.P99.Duration > 3*time.Millisecond {
+			t.Errorf("at %d per second: %d transfers with a p99 of %v", rate, load.Committed, load.P99)
 		}
 	}
 }

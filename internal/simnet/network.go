@@ -38,6 +38,7 @@ type network struct {
 	leaving   []string                  // validators that are not in the manifest, but possibly still in the chain
 	orders    nettest.Orders
 	load      *transfers.Generator // nil: the test has none
+	loadTimer int                  // counts the calls of scheduleLoad
 	processes []process            // by node
 
 	startDelays *rand.Rand
@@ -153,17 +154,3 @@ func (n *network) index(name string) int { return slices.Index(n.names, name) }
 func (n *network) backend(name string) *engine.Backend { return n.Backend(n.index(name)) }
 
 func (n *network) now() time.Time { return sim.StartTime.Add(n.Now()).Std() }
-
-// advance returns the first violated invariant.
-func (n *network) advance(by time.Duration) error {
-	if n.load == nil || !n.orders.Load {
-		return n.Advance(by)
-	}
-	for ; by > 0; by -= loadInterval {
-		n.sendLoad()
-		if err := n.Advance(min(by, loadInterval)); err != nil {
-			return err
-		}
-	}
-	return nil
-}

@@ -27,7 +27,7 @@ func TestStatusHasBothKindsOfEvidence(t *testing.T) {
 
 	hasProposalEvidence := func() bool { return len(n.backend("alice").ProposalEvidence(1)) > 0 }
 	for !hasProposalEvidence() {
-		if err := n.advance(time.Second); err != nil || n.Now() > 5*time.Minute {
+		if err := n.Advance(time.Second); err != nil || n.Now() > 5*time.Minute {
 			t.Fatalf("there is no evidence of proposals after %v: %v", n.Now(), err)
 		}
 	}
@@ -36,7 +36,7 @@ func TestStatusHasBothKindsOfEvidence(t *testing.T) {
 	if err := n.applyFaults(); err != nil {
 		t.Fatal(err)
 	}
-	if err := n.advance(2 * time.Second); err != nil { // all nodes receive the evidence
+	if err := n.Advance(2 * time.Second); err != nil { // all nodes receive the evidence
 		t.Fatal(err)
 	}
 

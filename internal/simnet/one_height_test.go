@@ -95,7 +95,7 @@ func runWithSlowReads(t *testing.T, o Options) {
 		if r := payment; n.Merge(0, r.Sign(n.id, payer)) == nil {
 			payment.Nonce++
 		}
-		if err := n.advance(between(rng, 0, 60*time.Millisecond)); err != nil {
+		if err := n.Advance(between(rng, 0, 60*time.Millisecond)); err != nil {
 			t.Fatal(err)
 		}
 	}}

@@ -67,7 +67,7 @@ func (n *network) run(
 			return err
 		}
 
-		violation := n.advance(cmp.Or(o.PollInterval, between(rng, minPollInterval, maxPollInterval)))
+		violation := n.Advance(cmp.Or(o.PollInterval, between(rng, minPollInterval, maxPollInterval)))
 		err := n.applyFaults()
 		if err == nil {
 			observation := n.observe()
