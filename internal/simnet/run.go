@@ -27,7 +27,7 @@ type Options struct {
 	Seed    uint64
 	// Timing replaces the one that the seed chooses; nil: it stays.
 	Timing *sim.Timing
-	// PollInterval is the virtual time between two observations; 0: it is random, and below half a second.
+	// PollInterval is the virtual time between two observations; 0: it is random, and longer while the network is idle.
 	PollInterval time.Duration
 	// Snapshot is the one that spec.ledger.snapshot names; nil: it names none.
 	Snapshot *genesis.Snapshot
@@ -62,12 +62,17 @@ func (n *network) run(
 	status := &o.Test.Status
 	status.ObservedGeneration = o.Test.Generation
 
+	var idle idleness
 	for status.Verdict == "" {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
 
 		violation := n.Advance(cmp.Or(o.PollInterval, between(rng, minPollInterval, maxPollInterval)))
+		if mayBeSkipped := violation == nil && o.PollInterval == 0; mayBeSkipped && idle.skipsPoll(n, status) {
+			continue
+		}
+
 		err := n.applyFaults()
 		if err == nil {
 			observation := n.observe()

@@ -59,6 +59,9 @@ func (n *Network) Advance(by time.Duration) error {
 // Now returns the time since the start.
 func (n *Network) Now() time.Duration { return n.w.now }
 
+// Height returns that of the newest block that any node has committed.
+func (n *Network) Height() uint64 { return n.w.reference.chain.Next().Height - 1 }
+
 // Start starts a node, or starts it again with its data, unless it runs.
 func (n *Network) Start(node int) { n.w.nodes[node].start() }
 
