@@ -219,6 +219,14 @@ type TestLoadStatus struct {
 	// p99 is the 99th percentile of the same.
 	// +optional
 	P99 metav1.Duration `json:"p99,omitzero"`
+
+	// p50IsLowerBound is true if p50 is the age of a transfer that still waits.
+	// +optional
+	P50IsLowerBound bool `json:"p50IsLowerBound,omitempty"`
+
+	// p99IsLowerBound is the same for p99.
+	// +optional
+	P99IsLowerBound bool `json:"p99IsLowerBound,omitempty"`
 }
 
 // TestedNetwork is the state of a network at the last observation.

@@ -73,7 +73,7 @@ type PosTestSpec struct {
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="a test runs once and is immutable; create a new one with another name"
 	Always string `json:"always,omitempty"`
 
-	// steps lists the steps, which run one after another. Without steps, the test waits for some blocks.
+	// steps lists up to 50 steps, which run one after another. Without steps, the test waits for some blocks.
 	// +optional
 	// +listType=map
 	// +listMapKey=name

@@ -41,6 +41,14 @@ func (h Histogram) plus(factor int64, other Histogram) Histogram {
 
 // percentile returns the latency that so many percent do not exceed. It is zero for an empty histogram.
 func (h Histogram) percentile(percent int64) time.Duration {
+	bucket, ok := h.bucketAt(percent)
+	if !ok {
+		return 0
+	}
+	return time.Duration(math.Pow(bucketGrowth, float64(bucket)) * float64(time.Millisecond)).Round(time.Microsecond)
+}
+
+func (h Histogram) bucketAt(percent int64) (bucket int, ok bool) {
 	var total, below int64
 	for _, n := range h {
 		total += n
@@ -49,10 +57,23 @@ func (h Histogram) percentile(percent int64) time.Duration {
 	for i, n := range h {
 		below += n
 		if n > 0 && 100*below >= percent*total {
-			return time.Duration(math.Pow(bucketGrowth, float64(i)) * float64(time.Millisecond)).Round(time.Microsecond)
+			return i, true
 		}
 	}
-	return 0
+	return 0, false
+}
+
+// percentileWith also counts the ages of waiting transfers. An age is a lower bound of a latency, so it can raise
+// the percentile, but not lower it. If the raised percentile is itself such an age, it is a lower bound, too.
+func (h Histogram) percentileWith(ages Histogram, percent int64) (latency time.Duration, isLowerBound bool) {
+	all := h.plus(1, ages)
+	if own := h.percentile(percent); own >= all.percentile(percent) {
+		return own, false
+	}
+
+	bucket, _ := all.bucketAt(percent)
+	isMostlyAges := bucket < len(ages) && 2*ages[bucket] >= all[bucket]
+	return all.percentile(percent), isMostlyAges
 }
 
 // encode returns the form for the status, where a list would take a line for each bucket.

@@ -72,3 +72,31 @@ func TestHistogramIsLimited(t *testing.T) {
 		t.Errorf("a sum has %d buckets, and the status %d", len(sum), len(stored))
 	}
 }
+
+func TestPercentileWithWaitingTransfers(t *testing.T) {
+	histogram := func(milliseconds []int) (h Histogram) {
+		for _, n := range milliseconds {
+			h.Add(time.Duration(n)*time.Millisecond, 1)
+		}
+		return h
+	}
+
+	for name, tt := range map[string]struct {
+		committed, ages []int
+		want            int
+		isLowerBound    bool
+	}{
+		"none waits":                    {[]int{10, 20, 30}, nil, 20, false},
+		"young ones do not lower it":    {[]int{10, 20, 30}, []int{1, 2, 3, 4}, 20, false},
+		"one is as old as the median":   {[]int{10, 20, 30}, []int{20}, 20, false},
+		"old ones raise it to a commit": {[]int{10, 20, 30}, []int{50, 60}, 30, false},
+		"many commits share its age":    {[]int{10, 20, 30, 30}, []int{30, 60}, 30, false},
+		"it is an age":                  {[]int{10}, []int{40, 50}, 40, true},
+		"all wait":                      {nil, []int{10, 20, 30}, 20, true},
+	} {
+		got, isLowerBound := histogram(tt.committed).percentileWith(histogram(tt.ages), 50)
+		if want := histogram([]int{tt.want}).percentile(50); got != want || isLowerBound != tt.isLowerBound {
+			t.Errorf("%s: got %v and %t, want %v and %t", name, got, isLowerBound, want, tt.isLowerBound)
+		}
+	}
+}

@@ -7,8 +7,6 @@ import (
 	"strings"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/basics/printable"
 )
@@ -66,12 +64,16 @@ func (m loadMeter) measure(sample *v1alpha1.TestSample) {
 		overall.Load = cmp.Or(overall.Load, &v1alpha1.TestLoadStatus{})
 		totals.addSince(before, overall.Load)
 		overall.Load.Waiting = totals.Due - totals.Committed
-		overall.Load.P50, overall.Load.P99 = totals.latencySince(nil)
+		totals.setLatency(overall.Load, nil)
 	}
 
 	s.Load.Waiting = totals.Due - totals.Committed
-	s.Load.P50, s.Load.P99 = totals.latencySince(seen.Load.LatencyBeforeStep)
-	sample.P50, sample.P99 = totals.latencySince(seen.Load.Latency)
+	totals.setLatency(s.Load, seen.Load.LatencyBeforeStep)
+
+	var period v1alpha1.TestLoadStatus
+	totals.setLatency(&period, seen.Load.Latency)
+	sample.P50 = period.P50
+	sample.P99 = period.P99
 
 	seen.Load.Latency = totals.Latency.encode()
 	seen.Load.Total = v1alpha1.TestLoadStatus{
@@ -88,15 +90,12 @@ func (t *LoadTotals) addSince(earlier v1alpha1.TestLoadStatus, counts *v1alpha1.
 	counts.Rejected += t.Rejected - earlier.Rejected
 }
 
-// latencySince returns the percentiles of the transfers that are not in an earlier histogram. The age of
-// a waiting transfer is a lower bound of its latency, so it can raise a percentile, but not lower it.
-func (t *LoadTotals) latencySince(earlier []byte) (p50, p99 metav1.Duration) {
+// setLatency sets the percentiles of the transfers that are not in an earlier histogram.
+func (t *LoadTotals) setLatency(load *v1alpha1.TestLoadStatus, earlier []byte) {
 	committed := t.Latency.plus(-1, decodeHistogram(earlier))
-	all := committed.plus(1, t.Waiting)
 
-	p50.Duration = max(committed.percentile(50), all.percentile(50))
-	p99.Duration = max(committed.percentile(99), all.percentile(99))
-	return p50, p99
+	load.P50.Duration, load.P50IsLowerBound = committed.percentileWith(t.Waiting, 50)
+	load.P99.Duration, load.P99IsLowerBound = committed.percentileWith(t.Waiting, 99)
 }
 
 // describeShortfall says why the load is below its rate in the current step; empty: it is not.

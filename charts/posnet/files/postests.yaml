@@ -89,8 +89,8 @@ spec:
                 minLength: 1
                 type: string
               steps:
-                description: steps lists the steps, which run one after another. Without
-                  steps, the test waits for some blocks.
+                description: steps lists up to 50 steps, which run one after another.
+                  Without steps, the test waits for some blocks.
                 items:
                   description: TestStep is a state of the network, and what must hold
                     in it. Faults end with the step, unless the next one lists them,
@@ -855,9 +855,16 @@ spec:
                               was due until it was committed. Transfers that still
                               wait count with their age, if that raises the value.
                             type: string
+                          p50IsLowerBound:
+                            description: p50IsLowerBound is true if p50 is the age
+                              of a transfer that still waits.
+                            type: boolean
                           p99:
                             description: p99 is the 99th percentile of the same.
                             type: string
+                          p99IsLowerBound:
+                            description: p99IsLowerBound is the same for p99.
+                            type: boolean
                           rejected:
                             description: rejected counts rejections because of overload.
                               These transfers are sent again.
@@ -968,9 +975,16 @@ spec:
                               was due until it was committed. Transfers that still
                               wait count with their age, if that raises the value.
                             type: string
+                          p50IsLowerBound:
+                            description: p50IsLowerBound is true if p50 is the age
+                              of a transfer that still waits.
+                            type: boolean
                           p99:
                             description: p99 is the 99th percentile of the same.
                             type: string
+                          p99IsLowerBound:
+                            description: p99IsLowerBound is the same for p99.
+                            type: boolean
                           rejected:
                             description: rejected counts rejections because of overload.
                               These transfers are sent again.
@@ -1331,9 +1345,16 @@ spec:
                             was due until it was committed. Transfers that still wait
                             count with their age, if that raises the value.
                           type: string
+                        p50IsLowerBound:
+                          description: p50IsLowerBound is true if p50 is the age of
+                            a transfer that still waits.
+                          type: boolean
                         p99:
                           description: p99 is the 99th percentile of the same.
                           type: string
+                        p99IsLowerBound:
+                          description: p99IsLowerBound is the same for p99.
+                          type: boolean
                         rejected:
                           description: rejected counts rejections because of overload.
                             These transfers are sent again.

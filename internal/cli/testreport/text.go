@@ -154,7 +154,16 @@ func describeLoad(l *v1alpha1.TestLoadStatus) string {
 		text += fmt.Sprintf(", %d waiting", l.Waiting)
 	}
 	if l.P50.Duration > 0 {
-		text += fmt.Sprintf(", p50 %v, p99 %v", l.P50.Round(time.Millisecond), l.P99.Round(time.Millisecond))
+		text += fmt.Sprintf(", p50 %s, p99 %s",
+			describeLatency(l.P50.Duration, l.P50IsLowerBound), describeLatency(l.P99.Duration, l.P99IsLowerBound))
+	}
+	return text
+}
+
+func describeLatency(latency time.Duration, isLowerBound bool) string {
+	text := latency.Round(time.Millisecond).String()
+	if isLowerBound {
+		return ">= " + text
 	}
 	return text
 }
