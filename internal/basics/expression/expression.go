@@ -133,7 +133,12 @@ func (l *Language) compileError(text string, issues *cel.Issues) error {
 	if line := first.Location.Line(); line > 1 {
 		where = fmt.Sprintf("line %d, %s", line, where)
 	}
-	return fmt.Errorf("%s %q: %s: %s; %s", l.name, truncate(text), where, message, l.help)
+
+	help := l.help
+	if strings.Contains(message, "(double, int)") || strings.Contains(message, "(int, double)") {
+		help = "arithmetic cannot mix fractions and integers: convert the integer with double(…)"
+	}
+	return fmt.Errorf("%s %q: %s: %s; %s", l.name, truncate(text), where, message, help)
 }
 
 // truncate shortens an expression for error messages.
