@@ -46,7 +46,7 @@ var safetyRules = []string{
 	"internal/localnet/admin/scope.go",
 	// A command pays on a network or changes it, although the project or a variable stands for another.
 	"internal/cli/endpoint/mismatch.go",
-	// A test or the user's command has passed, and the logs are deleted.
+	// A test, an experiment or the user's command has passed, and the logs are deleted.
 	"internal/cli/test/verdict.go",
 	// A chain is ready, fair and valid.
 	"internal/cli/chain/health.go",

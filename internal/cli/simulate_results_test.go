@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/cli/testreport"
+	"github.com/posnet/posnet/internal/cli/experiment"
 )
 
 // paceManifest builds blocks all the time, so that their number depends on the latency.
@@ -42,7 +42,7 @@ type seedsReport struct {
 	Items  []seedsReport
 	Status struct {
 		v1alpha1.PosTestStatus
-		Results []testreport.StepResult
+		Results []experiment.Row
 	}
 }
 
@@ -76,7 +76,7 @@ func TestResultsAreThoseOfEachSeedAlone(t *testing.T) {
 			row := rows[0]
 			rows = rows[1:]
 
-			got := []any{row.Seed, row.Step, row.Seconds, row.Won, row.Load.Committed, row.Load.P50Seconds, row.Blocks}
+			got := []any{*row.Seed, row.Step, row.Seconds, row.Won, row.Load.Committed, row.Load.P50Seconds, row.Blocks}
 			want := []any{
 				seed, step.Name, step.Duration.Seconds(), step.Won, step.Load.Committed, step.Load.P50.Seconds(),
 				step.Won["alice"] + step.Won["bob"],
@@ -107,7 +107,7 @@ func TestResultsEndWithFailedSeed(t *testing.T) {
 	for _, test := range report.Items {
 		for _, row := range test.Status.Results {
 			if row.Step == "run" {
-				got = append(got, row.Test+" "+strconv.FormatUint(row.Seed, 10)+" "+string(row.Verdict))
+				got = append(got, row.Test+" "+strconv.FormatUint(*row.Seed, 10)+" "+string(row.Verdict))
 			}
 		}
 	}
@@ -123,14 +123,14 @@ func TestLatencyIsThatOfEachSeed(t *testing.T) {
 	isolate(t)
 
 	report, _ := simulatePace(t, "--seed 3 --seeds 3 --latency 40ms")
-	rows := slices.DeleteFunc(report.Status.Results, func(r testreport.StepResult) bool { return r.Step != "run" })
+	rows := slices.DeleteFunc(report.Status.Results, func(r experiment.Row) bool { return r.Step != "run" })
 	if len(rows) != 3 {
 		t.Fatalf("got %+v, want three seeds", rows)
 	}
 
 	for _, row := range rows {
 		if want := (50 + 3*40) * time.Millisecond; row.LongestPauseSeconds != want.Seconds() {
-			t.Errorf("seed %d: the slowest block takes %v s, want %v", row.Seed, row.LongestPauseSeconds, want)
+			t.Errorf("seed %d: the slowest block takes %v s, want %v", *row.Seed, row.LongestPauseSeconds, want)
 		}
 	}
 }

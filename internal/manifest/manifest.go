@@ -122,6 +122,28 @@ func (o *Objects) errorf(format string, args ...any) error {
 	return &Error{Source: strings.Join(o.sources, ", "), Problems: []Problem{{Message: fmt.Sprintf(format, args...)}}}
 }
 
+// Clone returns objects whose networks and tests can be edited without changing these.
+func (o *Objects) Clone() *Objects {
+	clone := *o
+	clone.Networks = nil
+	clone.Tests = nil
+	clone.entries = slices.Clone(o.entries)
+
+	for i := range clone.entries {
+		switch e := &clone.entries[i]; value := e.value.(type) {
+		case *v1alpha1.PosNetwork:
+			network := value.DeepCopy()
+			e.value = network
+			clone.Networks = append(clone.Networks, network)
+		case *v1alpha1.PosTest:
+			test := value.DeepCopy()
+			e.value = test
+			clone.Tests = append(clone.Tests, test)
+		}
+	}
+	return &clone
+}
+
 // Source returns the file of one of the networks, tests and snapshots, or "" for any other value.
 func (o *Objects) Source(object any) string {
 	for _, e := range o.entries {

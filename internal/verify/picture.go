@@ -113,11 +113,11 @@ func (r *Report) drawUniformity(c *plot.Chart) {
 	c.Title(fmt.Sprintf("Distribution of the draws: Kolmogorov-Smirnov p = %.3g", f.Uniformity.PValue))
 	if f.Draws > 0 {
 		band := audit.UniformityBand(f.Draws)
-		c.Area(shade, plot.At(0, 0), plot.At(0, band), plot.At(1 - band, 1), plot.At(1, 1), plot.At(1, 1 - band), plot.At(band, 0))
+		c.Area(shade, plot.At(0, 0), plot.At(0, band), plot.At(1-band, 1), plot.At(1, 1), plot.At(1, 1-band), plot.At(band, 0))
 		c.Line(plot.Gray, 1, plot.At(0, 0), plot.At(1, 1))
 		curve := make([]plot.Point, len(r.distribution))
 		for i, y := range r.distribution {
-			curve[i] = plot.At(float64(i) / float64(len(r.distribution)-1), y)
+			curve[i] = plot.At(float64(i)/float64(len(r.distribution)-1), y)
 		}
 		c.Line(resultColor(f.Uniformity.Statistic <= band), 2, curve...)
 	}
@@ -141,7 +141,7 @@ func (r *Report) drawSerialCorrelation(c *plot.Chart) {
 	var bell []plot.Point
 	for i := range 201 {
 		x := c.XMin + (c.XMax-c.XMin)*float64(i)/200
-		bell = append(bell, plot.At(x, math.Exp(-x * x / (2 * deviation * deviation))))
+		bell = append(bell, plot.At(x, math.Exp(-x*x/(2*deviation*deviation))))
 	}
 	c.Line(plot.Gray, 1, bell...)
 	if f.Draws > 1 {

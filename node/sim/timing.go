@@ -9,14 +9,10 @@ const (
 	slowLatency     = 300 * time.Millisecond
 )
 
-// MinExactLatency is the shortest time that a message can take. Without it, a network that builds blocks without a
-// pause would never let virtual time pass.
-const MinExactLatency = time.Millisecond
-
 // Timing is all by which a seed slows a Network. Its links lose nothing, its disks and processors take no time, and
 // its clocks agree.
 type Timing struct {
-	// Latency is the longest time that a message takes. It is raised to 2 ms, or with IsExact to MinExactLatency.
+	// Latency is the longest time that a message takes. Without IsExact, it is raised to 2 ms.
 	Latency time.Duration
 	// IsExact makes each message take the whole Latency. No seed chooses this.
 	IsExact bool
@@ -45,8 +41,7 @@ func (t Timing) IsSlow() bool { return t.Latency > maxUsualLatency }
 func (n *Network) SetTiming(t Timing) {
 	n.w.Delay = Range{time.Millisecond, max(t.Latency, minLatency)}
 	if t.IsExact {
-		latency := max(t.Latency, MinExactLatency)
-		n.w.Delay = Range{latency, latency}
+		n.w.Delay = Range{t.Latency, t.Latency}
 	}
 
 	n.w.DownNotice = promptNotice

@@ -139,7 +139,7 @@ func (c *class) mark(ctx context.Context, s marks.Submission, position string) b
 
 // save does not end the run after an error, because the terminal still gets the points.
 func (c *class) save(s submission, run *testreport.Run) {
-	report, err := testreport.PrepareFiles("", s.Report, nil)
+	report, err := testreport.PrepareFiles(testreport.Paths{HTML: s.Report}, nil)
 	if err == nil {
 		err = report.Write([]*testreport.Run{run})
 	}

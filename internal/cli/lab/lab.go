@@ -157,7 +157,7 @@ func (f *checkFlags) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 
-	files, err := testreport.PrepareFiles(f.junit, f.html, []string{f.csv})
+	files, err := testreport.PrepareFiles(testreport.Paths{JUnit: f.junit, HTML: f.html}, []string{f.csv})
 	if err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package local
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -36,16 +37,25 @@ func ParseSpecEdits(specs []string, out io.Writer) (SpecEdits, error) {
 // Apply merges the edits into a network, in their order. The network must be valid after each.
 func (edits SpecEdits) Apply(network *v1alpha1.PosNetwork) error {
 	for _, edit := range edits {
-		merged, err := manifest.Merge(network, edit)
-		if err != nil {
+		if err := MergeEdit(network, edit); err != nil {
 			return invalidSpec(err)
 		}
-		if _, err := blockbuilder.Compile(merged.Spec.Builder.When); err != nil {
-			return invalidSpec(fmt.Errorf("spec.builder.when: %w", err))
-		}
-		*network = *merged
 	}
 
+	return nil
+}
+
+// MergeEdit changes a network, unless the edit would make it invalid.
+func MergeEdit(network *v1alpha1.PosNetwork, edit []byte) error {
+	merged, err := manifest.Merge(network, edit)
+	if err != nil {
+		return errors.New(strings.TrimPrefix(err.Error(), ": "))
+	}
+	if _, err := blockbuilder.Compile(merged.Spec.Builder.When); err != nil {
+		return fmt.Errorf("spec.builder.when: %w", err)
+	}
+
+	*network = *merged
 	return nil
 }
 

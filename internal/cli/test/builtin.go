@@ -35,6 +35,7 @@ const builtInTimeout = 30 * time.Minute
 // applyDefaults selects the tests if no file is named: those in the default manifest, or else the built-in one.
 func (f *testFlags) applyDefaults(cmd *cobra.Command) {
 	f.hasRepeatFlag = cmd.Flags().Changed("repeat")
+	f.hasRateFlag = cmd.Flags().Changed("rate")
 	f.hasSeedsFlag = cmd.Flags().Changed("seeds")
 	f.hasLatencyFlag = cmd.Flags().Changed("latency")
 
@@ -99,16 +100,18 @@ func (f *testFlags) builtInCases() ([]testCase, error) {
 		return nil, fmt.Errorf("%s: %w", builtInSource, err)
 	}
 
-	if len(f.edits) > 0 { // the steps must fit the edited network, as they do for that of a file
+	if len(f.specs) > 0 { // the steps must fit the edited network, as they do for that of a file
 		if err := cmp.Or(f.applySpecs(c.network), c.findSnapshot(nil)); err != nil {
 			return nil, err
 		}
 		if err := c.useBuiltInTest(f.errs); err != nil {
 			return nil, err
 		}
-		if err := plan.CheckTest(c.test, c.network); err != nil {
-			return nil, fmt.Errorf("%s: %w", builtInSource, err)
-		}
+	}
+
+	f.applyRate(c.test)
+	if err := plan.CheckTest(c.test, c.network); err != nil {
+		return nil, fmt.Errorf("%s: %w", builtInSource, err)
 	}
 
 	c.programs = f.programs

@@ -23,6 +23,12 @@ In addition to its own expectations, every test fails if:
 The tests run one after another, on free ports. If you choose ports with flags
 such as --api-port, two runs at the same time need different ones.
 
+To compare settings, repeat --vary. Each test then runs with each combination of
+the values, and with the same seeds. A table shows the medians, --report has
+charts, and --csv all numbers. A combination that fails does not stop the
+others. Write values with commas as a YAML list: --vary 'NAME=[A, B]'.
+"posnet manual experiments" has examples.
+
 To test your own build of the node, use --node with --conformance. A built-in
 test then runs your build next to three standard nodes. That test brings its own
 validators, so any NAME works. Your manifest only selects features, such as
@@ -45,6 +51,9 @@ const testExamples = `  # run your own tests under the built-in faults
   # write a test with faults, and simulate it with 100 orders of messages
   posnet init no-quorum
   posnet test -f no-quorum.yaml --simulate --seeds 100
+
+  # compare delays of messages and loads
+  posnet test -f no-quorum.yaml --simulate --vary latency=0,50ms --vary load.rate=5,10 --csv results.csv
 
   # run your own tests under these faults
   posnet test -f no-quorum.yaml -- npm test

@@ -9,7 +9,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
+	"sync"
 
 	"github.com/spf13/cobra"
 
@@ -30,19 +30,28 @@ type testFlags struct {
 	dir   string
 	nodes []string
 	specs []string
+	vary  []string
+	rate  int
 	simulationFlags
 	portFlags
-	hasRepeatFlag bool
+	hasRepeatFlag, hasRateFlag bool
 
-	errs     io.Writer
-	edits    local.SpecEdits   // of specs
-	programs map[string]string // of nodes
-	usedDirs []string          // by the tests so far
+	errs      io.Writer
+	readFiles func() (*manifest.Objects, error) // reads them once, because one can be standard input
+	edits     local.SpecEdits                   // of --spec
+	programs  map[string]string                 // of nodes
+	usedDirs  map[string]bool                   // by the tests so far
+
+	// The flags of a combination of --vary also have its paths.
+	settings     []manifest.Setting
+	settingsEdit []byte
 }
 
 // NewTest returns the command test.
 func NewTest() *cobra.Command {
-	var f testFlags
+	f := testFlags{usedDirs: map[string]bool{}}
+	f.readFiles = sync.OnceValues(func() (*manifest.Objects, error) { return manifest.LoadObjects(f.Files) })
+
 	cmd := &cobra.Command{
 		Use:               "test [-f FILE...] [-- COMMAND [ARG...]]",
 		Short:             "Test networks on this host: faults, load and a verdict",
@@ -61,6 +70,10 @@ func NewTest() *cobra.Command {
 			"temporary directory")
 	cmd.Flags().StringArrayVar(&f.specs, "spec", nil,
 		"settings to merge into the spec of each network, in YAML or JSON; can be repeated")
+	cmd.Flags().IntVar(&f.rate, "rate", 0, "transfers per second of the load, instead of spec.load.rate of each test")
+	cmd.Flags().StringArrayVar(&f.vary, "vary", nil,
+		"NAME=VALUE,VALUE: run with each value of latency, load.rate or a path in the network's spec; can be repeated")
+	cmd.Flags().StringVar(&f.csv, "csv", "", "write a row for each combination, seed and step to this file")
 	cmd.Flags().StringArrayVar(&f.nodes, "node", nil, validator.ProgramFlagHelp)
 	cmd.Flags().BoolVar(&f.conformance, "conformance", false,
 		"check that each program of --node keeps the rules of the protocol, instead of running the tests in the files")
@@ -76,13 +89,18 @@ func (f *testFlags) runTests(cmd *cobra.Command) ([]*testreport.Run, error) {
 	}
 
 	err := cmp.Or(
-		f.Check(cmd), f.checkSimulationFlags(), f.checkConformanceFlags(), f.checkPorts(), f.parsePrograms(), f.FindCommand())
+		f.Check(cmd), f.checkSimulationFlags(), f.checkConformanceFlags(), f.checkVaryFlags(), f.checkRate(), f.checkPorts(),
+		f.parsePrograms(), f.FindCommand())
 	if err != nil {
 		return nil, err
 	}
 	if f.edits, err = local.ParseSpecEdits(f.specs, f.errs); err != nil {
 		return nil, err
 	}
+	if len(f.vary) > 0 {
+		return f.runExperiments(cmd)
+	}
+
 	cases, err := f.loadCases(cmd.ErrOrStderr())
 	if err != nil {
 		return nil, err
@@ -101,62 +119,28 @@ func (f *testFlags) runTests(cmd *cobra.Command) ([]*testreport.Run, error) {
 	if f.simulate {
 		run = f.runSimulator
 	}
+	return runs, f.runEach(cmd, runs, func(i int, p *testreport.Progress) error { return run(cmd.Context(), cases[i], runs[i], p) })
+}
+
+// runEach runs one test after the other, until one cannot run.
+func (f *testFlags) runEach(cmd *cobra.Command, runs []*testreport.Run, run func(int, *testreport.Progress) error) error {
 	for i, r := range runs {
 		if cmd.Context().Err() != nil {
-			return runs, errInterrupted
+			return errInterrupted
 		}
 
 		p := testreport.NewProgress(cmd.OutOrStdout(), f.Output != "")
 		if i > 0 {
 			p.Print("")
 		}
-		if err := run(cmd.Context(), cases[i], r, p); err != nil {
-			return runs, fmt.Errorf("test %s: %w", r.Test.Name, err)
+		if err := run(i, p); err != nil {
+			return fmt.Errorf("test %s: %w", r.Test.Name, err)
 		}
 	}
-	return runs, nil
+	return nil
 }
 
 var errInterrupted = errors.New("the test was interrupted")
-
-func (f *testFlags) newRun(t *v1alpha1.PosTest, seed uint64) *testreport.Run {
-	r := &testreport.Run{Test: t, Driver: testreport.Processes}
-
-	var flags []string
-	if f.simulate {
-		r.Driver = testreport.Simulator
-		flags = append(flags, "--simulate")
-	}
-	if f.conformance {
-		flags = append(flags, "--conformance")
-	}
-	if f.random {
-		flags = append(flags, "--random")
-	}
-	if f.simulate || f.random {
-		r.Seed = fmt.Sprint(seed)
-		flags = append(flags, "--seed", r.Seed)
-	}
-	flags = append(flags, f.settingArgs()...)
-	for _, node := range f.nodes {
-		flags = append(flags, "--node", node)
-	}
-	flags = append(flags, f.portArgs()...)
-
-	r.Replay = "posnet test " + f.ReplayArgs(flags...)
-	return r
-}
-
-// settingArgs returns the flags that change a network or its timing, which no file records.
-func (f *testFlags) settingArgs() (args []string) {
-	if f.hasLatencyFlag {
-		args = append(args, "--latency", f.latency.String())
-	}
-	for _, spec := range f.specs {
-		args = append(args, "--spec", spec)
-	}
-	return args
-}
 
 // runProcesses runs a test with a process for each node.
 func (f *testFlags) runProcesses(ctx context.Context, c testCase, r *testreport.Run, p *testreport.Progress) error {
@@ -182,7 +166,10 @@ func (f *testFlags) runProcesses(ctx context.Context, c testCase, r *testreport.
 				p.Print("  the chain halts until the command has connected; posnet init application writes such a test")
 			}
 		},
-		OnUpdate: func(*v1alpha1.PosTestStatus) {
+		OnUpdate: func(status *v1alpha1.PosTestStatus) {
+			if c.onUpdate != nil {
+				c.onUpdate(status)
+			}
 			command.Observe()
 			if command.IsDue() {
 				command.Start(ctx, nodesOf(running))
@@ -242,10 +229,10 @@ func (f *testFlags) inTestDir(r *testreport.Run, run func(dir string) error) err
 	}
 
 	dir := filepath.Join(parent, r.Test.Name)
-	for i := 2; slices.Contains(f.usedDirs, dir); i++ { // tests of different networks can have the same name
+	for i := 2; f.usedDirs[dir]; i++ { // tests of different networks can have the same name
 		dir = filepath.Join(parent, fmt.Sprintf("%s.%d", r.Test.Name, i))
 	}
-	f.usedDirs = append(f.usedDirs, dir)
+	f.usedDirs[dir] = true
 
 	if err == nil {
 		err = os.MkdirAll(dir, 0o755)

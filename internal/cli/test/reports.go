@@ -14,7 +14,7 @@ import (
 // Run calls runTests, and writes the reports however that ends. runTests returns all tests that it knows, also with
 // an error. Run returns an error unless all tests have passed and all reports are written.
 func (f *Flags) Run(cmd *cobra.Command, runTests func(*cobra.Command) ([]*testreport.Run, error)) error {
-	files, err := testreport.PrepareFiles(f.junit, f.html, f.Files)
+	files, err := testreport.PrepareFiles(testreport.Paths{JUnit: f.junit, HTML: f.html, CSV: f.csv}, f.Files)
 	if err != nil {
 		return err
 	}

@@ -35,7 +35,7 @@ func (f *testFlags) writeShrunk(ctx context.Context, c testCase, seed uint64, r 
 
 	path := filepath.Join(filepath.Dir(r.Logs), "shrunk.yaml")
 	flags := append([]string{"--simulate", "--seed", r.Seed}, f.settingArgs()...)
-	replay := "posnet test " + (&Flags{Files: []string{path}}).ReplayArgs(flags...)
+	replay := replayCommand(&Flags{Files: []string{path}}, flags)
 	text := fmt.Appendf(nil, "# %s\n", replay)
 	for i, object := range append([]any{t}, c.dependencies()...) {
 		encoded, err := document.EncodeYAML(object)

@@ -28,6 +28,8 @@ type testCase struct {
 	programs map[string]string // of nodes
 
 	objects []map[string]any // all of the files, as the user wrote them
+
+	onUpdate func(*v1alpha1.PosTestStatus) // an experiment observes its processes with this
 }
 
 // loadCases returns the valid tests of the files, and warns about what they do not use.
@@ -39,10 +41,11 @@ func (f *testFlags) loadCases(errs io.Writer) ([]testCase, error) {
 		return f.builtInCases()
 	}
 
-	objects, err := manifest.LoadObjects(f.Files)
+	objects, err := f.readFiles()
 	if err != nil {
 		return nil, err
 	}
+	objects = objects.Clone() // each combination of --vary edits its own
 	if f.random {
 		objects.Tests = nil
 	}
@@ -76,6 +79,7 @@ func (f *testFlags) loadCases(errs io.Writer) ([]testCase, error) {
 				return nil, err
 			}
 		}
+		f.applyRate(c.test)
 
 		if err := plan.CheckTest(c.test, c.network); err != nil {
 			return nil, fmt.Errorf("%s: test %s: %w", cmp.Or(objects.Source(c.test), c.source), c.test.Name, err)
@@ -87,10 +91,14 @@ func (f *testFlags) loadCases(errs io.Writer) ([]testCase, error) {
 	return cases, nil
 }
 
-// applySpecs merges the values of --spec into a network. It precedes all that depends on the network, such as the
+// applySpecs merges the values of --spec and --vary into a network. It precedes all that depends on the network, such as the
 // steps of a random test.
 func (f *testFlags) applySpecs(n *v1alpha1.PosNetwork) error {
-	if err := f.edits.Apply(n); err != nil {
+	err := f.edits.Apply(n)
+	if err == nil {
+		err = f.applySettings(n)
+	}
+	if err != nil {
 		return fmt.Errorf("network %s: %w", n.Name, err)
 	}
 	return nil

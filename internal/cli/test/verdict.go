@@ -28,6 +28,15 @@ func verdictError(runs []*testreport.Run) error {
 	return nil
 }
 
+// isWorse reports whether a run decides the verdict of an experiment before another one does. A failure counts more
+// than an error, as in verdictError. Of equal verdicts, that with the lower index counts, whichever has ended first.
+func isWorse(verdict v1alpha1.Verdict, index int, other v1alpha1.Verdict, otherIndex int) bool {
+	if verdict == other {
+		return index < otherIndex
+	}
+	return verdict == v1alpha1.VerdictFailed || other == v1alpha1.VerdictPassed
+}
+
 // discardsLogs reports whether the directory of a test is deleted. That of --dir belongs to the user.
 func (f *testFlags) discardsLogs(verdict v1alpha1.Verdict) bool {
 	return f.dir == "" && verdict == v1alpha1.VerdictPassed

@@ -75,7 +75,7 @@ func TestLogsAreKept(t *testing.T) {
 		"an error after passing": {false, passed, errors.New("disk full"), true},
 	} {
 		t.Setenv("TMPDIR", t.TempDir())
-		var f testFlags
+		f := testFlags{usedDirs: map[string]bool{}}
 		if tt.hasDir {
 			f.dir = t.TempDir()
 		}
@@ -237,6 +237,18 @@ func TestStepsAreSkippedOnlyAfterAnEarlyEnd(t *testing.T) {
 		}
 		if got != tt.want {
 			t.Errorf("%s: got %q", name, got)
+		}
+	}
+}
+
+func TestWorstRunDoesNotDependOnTheOrder(t *testing.T) {
+	bestFirst := []v1alpha1.Verdict{v1alpha1.VerdictPassed, v1alpha1.VerdictError, v1alpha1.VerdictFailed}
+
+	for i, a := range bestFirst {
+		for k, b := range bestFirst {
+			if isWorse(a, 1, b, 2) != (i >= k) || isWorse(a, 2, b, 1) != (i > k) {
+				t.Errorf("%s and %s have the wrong order", a, b)
+			}
 		}
 	}
 }

@@ -10,13 +10,15 @@ import (
 	"github.com/posnet/posnet/internal/cli/usage"
 )
 
-// Files are the reports that --junit and --report request.
+// Paths are the values of --junit, --report and --csv. An empty one requests no report.
+type Paths struct{ JUnit, HTML, CSV string }
+
+// Files are the requested reports.
 type Files []reportFile
 
-// PrepareFiles makes sure that the reports can be written. An empty path requests no report. The error determines
-// the exit code.
-func PrepareFiles(junit, html string, inputs []string) (Files, error) {
-	files, err := reportFiles(junit, html, inputs)
+// PrepareFiles makes sure that the reports can be written. The error determines the exit code.
+func PrepareFiles(paths Paths, inputs []string) (Files, error) {
+	files, err := reportFiles(paths, inputs)
 	if err != nil {
 		return nil, err
 	}
@@ -44,8 +46,8 @@ type reportFile struct {
 }
 
 // reportFiles returns the requested reports. None may replace an input or another report.
-func reportFiles(junit, html string, inputs []string) ([]reportFile, error) {
-	files := []reportFile{{"--junit", junit, JUnit}, {"--report", html, HTML}}
+func reportFiles(paths Paths, inputs []string) ([]reportFile, error) {
+	files := []reportFile{{"--junit", paths.JUnit, JUnit}, {"--report", paths.HTML, HTML}, {"--csv", paths.CSV, CSV}}
 	files = slices.DeleteFunc(files, func(file reportFile) bool { return file.path == "" })
 
 	used := slices.Clone(inputs)
@@ -57,10 +59,17 @@ func reportFiles(junit, html string, inputs []string) ([]reportFile, error) {
 		used = append(used, file.path)
 	}
 
-	if slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(html)) {
-		return nil, usage.Errorf("--report %s is invalid: the report is a web page, such as report.html", html)
+	switch {
+	case isManifest(paths.HTML):
+		return nil, usage.Errorf("--report %s is invalid: the report is a web page, such as report.html", paths.HTML)
+	case isManifest(paths.CSV):
+		return nil, usage.Errorf("--csv %s is invalid: choose a name such as results.csv", paths.CSV)
 	}
 	return files, nil
+}
+
+func isManifest(path string) bool {
+	return slices.Contains([]string{".yaml", ".yml", ".json"}, filepath.Ext(path))
 }
 
 func (r reportFile) isAt(path string) bool {

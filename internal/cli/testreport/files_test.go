@@ -23,7 +23,7 @@ func TestReportsReplaceNoInput(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		_, err := PrepareFiles(tt.junit, tt.html, []string{"input"})
+		_, err := PrepareFiles(Paths{JUnit: tt.junit, HTML: tt.html}, []string{"input"})
 		if input, _ := os.ReadFile("input"); (err == nil) != tt.isAllowed || string(input) != "mine" {
 			t.Errorf("%s: got %v, and the input has %.20q", name, err, input)
 		}
@@ -36,7 +36,7 @@ func TestEarlierReportDoesNotOutliveAKill(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	_, err := PrepareFiles("junit.xml", "", nil)
+	_, err := PrepareFiles(Paths{JUnit: "junit.xml"}, nil)
 	if report, _ := os.ReadFile("junit.xml"); err != nil || !strings.Contains(string(report), "have not finished") {
 		t.Errorf("got %v, and the report %s", err, report)
 	}

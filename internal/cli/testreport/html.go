@@ -38,7 +38,12 @@ func HTML(runs []*Run) ([]byte, error) {
 	p := page{Style: template.CSS(pageStyle), Divisor: 1}
 	for _, r := range runs {
 		s := &r.Test.Status
-		v := runView{Run: r, Status: s, Violation: FirstViolation(s), Timeline: newTimeline(r)}
+		v := runView{Run: r, Status: s, Violation: FirstViolation(s)}
+		if r.Experiment != nil {
+			v.Comparison = newExperimentView(r.Experiment)
+		} else {
+			v.Timeline = newTimeline(r)
+		}
 		if v.Timeline != nil {
 			p.Moments = max(p.Moments, len(v.Timeline.Moments))
 		}
@@ -51,7 +56,7 @@ func HTML(runs []*Run) ([]byte, error) {
 	t, err := template.New("page").Funcs(template.FuncMap{
 		"duration": formatDuration, "heights": describeHeights, "load": describeLoad, "withPool": withPool,
 		"join": strings.Join, "fitSpec": limit(maxSpecBytes), "fitText": limit(maxTextBytes),
-		"fitLine": limit(2 * maxLineBytes),
+		"fitLine": limit(2 * maxLineBytes), "svg": inlineSVG,
 	}).Parse(pageTemplate)
 	if err != nil {
 		return nil, err
@@ -93,6 +98,8 @@ type runView struct {
 	Status    *v1alpha1.PosTestStatus
 	Violation *v1alpha1.TestCheck // the first one
 	Timeline  *timeline           // nil: no step has begun
+
+	Comparison *experimentView // an experiment has this instead of the details of one run
 }
 
 // Checks returns the checks of a step, or with an empty name those of the whole test.

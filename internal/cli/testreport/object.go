@@ -7,6 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/cli/experiment"
 	"github.com/posnet/posnet/internal/cli/output"
 )
 
@@ -32,7 +33,7 @@ type testObject struct {
 type testStatus struct {
 	v1alpha1.PosTestStatus `json:",inline"`
 
-	Results []StepResult `json:"results,omitempty"`
+	Results []experiment.Row `json:"results,omitempty"`
 }
 
 // testList is a PosTestList.

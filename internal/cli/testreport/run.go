@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/cli/experiment"
 	"github.com/posnet/posnet/internal/nettest"
 )
 
@@ -38,7 +39,8 @@ type Run struct {
 	Logs   string // a path, or for a cluster a shell command
 	Note   string // qualifies the verdict
 
-	Results []StepResult // of all seeds of --seeds
+	Results    []experiment.Row       // of all seeds of --seeds, and all combinations of --vary
+	Experiment *experiment.Experiment // of --vary
 
 	Experiments string // how the search for the cause went
 	finding     string // their result, with which the cause ends

@@ -274,6 +274,8 @@ sessions:
         run: posnet test -f no-quorum.yaml
         prints: Passed
       - {run: posnet test -f no-quorum.yaml --simulate --seeds 100, with: {"100": "3"}, prints: Passed}
+      - run: posnet test -f no-quorum.yaml --simulate --vary latency=0,50ms --vary load.rate=5,10 --csv results.csv
+        effect: grep ,50ms,10, results.csv
       - {setup: cp no-quorum.yaml posnet.yaml, run: posnet test, prints: "(?s)no quorum.*Passed"}
 
   - name: commands

@@ -1,0 +1,221 @@
+package experiment
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/posnet/posnet/internal/basics/plot"
+	"github.com/posnet/posnet/internal/basics/printable"
+)
+
+// Sizes of a chart, in pixels.
+const (
+	pictureWidth, pictureHeight = 350.0, 250.0
+	plotLeft, plotTop           = 50.0, 28.0
+	plotWidth, plotHeight       = 285.0, 172.0
+
+	// lineOffset moves each line to the right of the one before it, so that equal results stay visible.
+	lineOffset = 3.0
+)
+
+const (
+	// maxPanels and maxChartedRivals limit the size of a report. Its tables have the other numbers, too.
+	maxPanels        = 24
+	maxChartedRivals = 7
+	// maxLabelBytes is the longest name of a factor that fits below a chart.
+	maxLabelBytes = 50
+)
+
+// colors of the lines differ also for color-blind readers, on light and on dark pages.
+var colors = []string{"#0072b2", "#d55e00", "#009e73", "#cc79a7", "#e69f00", "#56b4e9", "#8c6bd1", "#888"}
+
+// Panel has a chart for each measure of one step. The first factor is on the axes, the second one has the lines, and
+// any others are the same in the whole panel.
+type Panel struct {
+	Title  string
+	Lines  []Key
+	Values []string // explain the labels of the axis
+	Charts []Chart
+
+	HasStakes bool // the charts of wins mark them
+}
+
+// Key is an entry of a legend.
+type Key struct{ Color, Label string }
+
+// Chart is a picture of one measure.
+type Chart struct {
+	Title string
+	SVG   []byte
+}
+
+// series is one line: the combinations that differ only in the first factor, from left to right.
+type series struct {
+	Key
+	combinations []*Combination
+}
+
+// Panels returns the first panels, and the number of those that a report has no room for.
+func (e *Experiment) Panels() (panels []Panel, omitted int) {
+	x := newAxis(e.Factors[0])
+	further := e.Factors[min(2, len(e.Factors)):]
+
+	for step, row := range e.steps() {
+		if row.isFinal {
+			continue
+		}
+
+		for _, levels := range Combine(further) {
+			title := strings.TrimSuffix(row.Step+", "+Describe(further, levels), ", ")
+			for lines := range slices.Chunk(e.seriesOf(levels, x), len(colors)) {
+				switch d := (drawing{x, lines, step}); {
+				case d.isEmpty():
+				case len(panels) == maxPanels:
+					omitted++
+				default:
+					panels = append(panels, e.newPanel(title, d))
+				}
+			}
+		}
+	}
+
+	return panels, omitted
+}
+
+// steps returns the rows of the run that has come furthest.
+func (e *Experiment) steps() (longest []Row) {
+	for i := range e.Combinations {
+		if steps := e.Combinations[i].steps(); len(steps) > len(longest) {
+			longest = steps
+		}
+	}
+
+	return longest
+}
+
+// seriesOf returns a series for each value of the second factor, with these values of the factors after it.
+func (e *Experiment) seriesOf(further Levels, x axis) (all []series) {
+	second := e.Factors[1:min(2, len(e.Factors))]
+
+	for i, levels := range Combine(second) {
+		s := series{Key: Key{Color: colors[i%len(colors)], Label: Describe(second, levels)}}
+		fixed := slices.Concat(levels, further)
+		for k := range e.Combinations {
+			if c := &e.Combinations[k]; slices.Equal(c.Levels[1:], fixed) {
+				s.combinations = append(s.combinations, c)
+			}
+		}
+
+		slices.SortFunc(s.combinations, func(a, b *Combination) int {
+			return cmp.Compare(x.positions[a.Levels[0]], x.positions[b.Levels[0]])
+		})
+		all = append(all, s)
+	}
+
+	return all
+}
+
+func (e *Experiment) newPanel(title string, d drawing) Panel {
+	p := Panel{Title: title, Values: d.x.keys}
+	if len(e.Factors) > 1 {
+		for _, s := range d.lines {
+			p.Lines = append(p.Lines, s.Key)
+		}
+	}
+
+	for _, m := range e.measures() {
+		p.Charts = append(p.Charts, Chart{m.title, d.draw(m).Bytes()})
+	}
+
+	rivals := e.rivals()
+	p.HasStakes = len(rivals) > 0
+	for _, entry := range rivals[:min(len(rivals), maxChartedRivals)] {
+		wins, stake := winShare(entry), stakeShare(entry)
+		p.Charts = append(p.Charts, Chart{wins.title, d.draw(wins, stake).Bytes()})
+	}
+
+	return p
+}
+
+// drawing is what the charts of a panel have in common.
+type drawing struct {
+	x     axis
+	lines []series
+	step  int
+}
+
+// mark is the spread of a measure at a position on the axis.
+type mark struct {
+	x float64
+	spread
+}
+
+func (d drawing) marks(m measure, s series) (marks []mark) {
+	for _, c := range s.combinations {
+		if spread, ok := c.spreadOf(m, d.step); ok {
+			marks = append(marks, mark{d.x.positions[c.Levels[0]], spread})
+		}
+	}
+
+	return marks
+}
+
+// isEmpty reports whether no run has measured the step.
+func (d drawing) isEmpty() bool {
+	return !slices.ContainsFunc(d.lines, func(s series) bool { return len(d.marks(blocks, s)) > 0 })
+}
+
+// draw returns the chart of a measure. The values that it should have, if there are any, appear as crosses.
+func (d drawing) draw(m measure, expected ...measure) *plot.Chart {
+	c := &plot.Chart{
+		Picture: plot.New(pictureWidth, pictureHeight), Left: plotLeft, Top: plotTop, Width: plotWidth, Height: plotHeight,
+		XMin: d.x.low, XMax: d.x.high, YMax: d.upperLimit(append(expected, m)),
+	}
+	c.Title(m.title)
+	c.Grid()
+	c.AxisWith(printable.Truncate(d.x.label, maxLabelBytes), d.x.ticks)
+
+	for i, s := range d.lines {
+		c.Left = plotLeft + lineOffset*(float64(i)-float64(len(d.lines)-1)/2)
+		drawSeries(c, s.Color, d.marks(m, s))
+		for _, other := range expected {
+			for _, mark := range d.marks(other, s) {
+				c.Cross(c.X(mark.x), c.Y(mark.center), 6, s.Color)
+			}
+		}
+	}
+
+	return c
+}
+
+// upperLimit leaves room for the highest mark. With a range of at least 2, the ticks are integers.
+func (d drawing) upperLimit(measures []measure) float64 {
+	highest := 2.0
+	for _, m := range measures {
+		for _, s := range d.lines {
+			for _, mark := range d.marks(m, s) {
+				highest = max(highest, mark.high)
+			}
+		}
+	}
+
+	return 1.05 * highest
+}
+
+// drawSeries connects the centers, and draws the range of the seeds as a vertical bar.
+func drawSeries(c *plot.Chart, color string, marks []mark) {
+	var centers []plot.Point
+	for _, m := range marks {
+		centers = append(centers, plot.At(m.x, m.center))
+		c.Line(color, 1, plot.At(m.x, m.low), plot.At(m.x, m.high))
+
+		if m.isLowerBound {
+			c.Triangle(c.X(m.x), c.Y(m.center), 6, color)
+		} else {
+			c.Circle(c.X(m.x), c.Y(m.center), 3.5, color)
+		}
+	}
+
+	c.Line(color, 2, centers...)
+}

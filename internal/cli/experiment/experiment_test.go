@@ -1,0 +1,195 @@
+package experiment
+
+import (
+	"bytes"
+	"encoding/csv"
+	"encoding/xml"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+)
+
+const passed, failed = v1alpha1.VerdictPassed, v1alpha1.VerdictFailed
+
+func passedRun(rows ...Row) Run {
+	return Run{Verdict: passed, Rows: append(rows, Row{Step: "final check", Verdict: passed, isMeasured: true, isFinal: true})}
+}
+
+func measured(step string, blocks int64, load *Load) Row {
+	return Row{Step: step, Verdict: passed, Blocks: blocks, Load: load, isMeasured: true}
+}
+
+func cellsOf(t Table) (lines []string) {
+	for _, line := range t.Lines {
+		lines = append(lines, strings.Join(line.Cells, " | "))
+	}
+	return lines
+}
+
+func TestTableSummarizesTheSeeds(t *testing.T) {
+	seed := uint64(7)
+	fast := &Load{Committed: 50, P50Seconds: 0.1, P99Seconds: 0.2}
+	stuck := &Load{Waiting: 9, P50Seconds: 0.5, P50IsLowerBound: true, P99Seconds: 0.2}
+	neverBegun := Run{Seed: &seed, Verdict: failed, Replay: "first", Rows: []Row{{Step: "a", Verdict: failed}}}
+
+	e := &Experiment{Factors: []Factor{{Name: "x"}}, Seeds: 3, Combinations: []Combination{
+		{Levels: Levels{"odd"}, Runs: []Run{
+			passedRun(measured("a", 90, fast)), passedRun(measured("a", 1, stuck)), passedRun(measured("a", 2, fast)),
+		}},
+		{Levels: Levels{"even"}, Runs: []Run{
+			passedRun(measured("a", 10, fast)), neverBegun, passedRun(measured("a", 20, fast)),
+		}},
+		{Levels: Levels{"no step"}, Runs: []Run{{Verdict: v1alpha1.VerdictError, Replay: "second"}}},
+		{Levels: Levels{"last"}, Runs: []Run{{Verdict: failed, Replay: "third", Rows: []Row{
+			measured("a", 1, &Load{}), {Step: "final check", Verdict: failed, isFinal: true},
+		}}}},
+		{Levels: Levels{"interrupted"}},
+	}}
+
+	table := e.Table()
+	want := []string{
+		"odd | a | 3 Passed | 2 (1-90) | 50 (0-50) | 0 (0-9) | >=100 (100-500) | 200",
+		"even | a | 2 Passed, 1 Failed | 15 (10-20) | 50 | 0 | 100 | 200",
+		"no step | - | 1 Error | - | - | - | - | -",
+		"last | a | 1 Passed | 1 | 0 | 0 | - | -",
+		"last | final check | 1 Failed | - | - | - | - | -",
+	}
+	if got := cellsOf(table); !slices.Equal(got, want) {
+		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
+	}
+
+	replays := make([]string, len(table.Lines))
+	for i, line := range table.Lines {
+		if line.Failure != nil {
+			replays[i] = line.Failure.Replay
+		}
+	}
+	if want := []string{"", "first", "second", "", "third"}; !slices.Equal(replays, want) {
+		t.Errorf("got the replay commands %q, want %q", replays, want)
+	}
+
+	if !slices.ContainsFunc(e.Rows("t"), func(r Row) bool { return r.Replay == "second" && r.Settings["x"] == "no step" }) {
+		t.Error("the run without a step has no row")
+	}
+}
+
+func TestWinsCountReplicasAndAllSeeds(t *testing.T) {
+	run := func(stake, won map[string]int64) Run {
+		return passedRun(Row{Step: "a", Stake: stake, Won: won, isMeasured: true})
+	}
+	whole := v1alpha1.Validator{Name: "whole", Stake: 6}
+	stake := map[string]int64{"whole": 6, "split": 1, "split-1": 1}
+
+	e := &Experiment{Factors: []Factor{{Name: "x", Values: []string{"1", "2"}}}, Combinations: []Combination{
+		{Levels: Levels{"1"}, Validators: []v1alpha1.Validator{whole}, Runs: []Run{
+			run(map[string]int64{"whole": 6}, map[string]int64{"whole": 0}),
+		}},
+		{Levels: Levels{"2"}, Validators: []v1alpha1.Validator{whole, {Name: "split", Stake: 1, Replicas: new(int32(2))}}, Runs: []Run{
+			run(stake, map[string]int64{"whole": 1, "split": 0, "split-1": 1}),
+			run(stake, map[string]int64{"whole": 7, "split": 1, "split-1": 0}),
+		}},
+	}}
+
+	want := []string{"1 | a | 100.0 -> - | -", "2 | a | 75.0 -> 80.0 (50.0-87.5) | 25.0 -> 20.0 (12.5-50.0)"}
+	if got := cellsOf(e.Wins()); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+
+	e.Combinations[0].Validators = e.Combinations[1].Validators
+	if got := cellsOf(e.Wins()); len(got) > 0 {
+		t.Errorf("with equal stakes, got %q", got)
+	}
+}
+
+func TestCSVHasTextsAsTextsAndNoInventedNumbers(t *testing.T) {
+	seed := uint64(0)
+	rows := []Row{
+		{
+			Test: "t", Settings: map[string]string{"rule": "-a < 0, b"}, Seed: &seed, Step: "=1+1", Blocks: 3, isMeasured: true,
+			Won: map[string]int64{"alice": 0}, Load: &Load{Committed: 2_000_000, P50Seconds: 0.25},
+		},
+		{Test: "t", Step: "never begun", Won: map[string]int64{"bob": 1}},
+	}
+
+	records, err := csv.NewReader(bytes.NewReader(CSV([]Factor{{Name: "rule"}}, rows))).ReadAll()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for name, want := range map[string][]string{
+		"rule": {"'-a < 0, b", ""}, "seed": {"0", ""}, "step": {"'=1+1", "never begun"}, "blocks": {"3", ""},
+		"load.committed": {"2000000", ""}, "load.p50Seconds": {"0.25", ""}, "load.p99Seconds": {"", ""},
+		"won.alice": {"0", ""}, "won.bob": {"", "1"},
+	} {
+		i := slices.Index(records[0], name)
+		if got := []string{records[1][i], records[2][i]}; !slices.Equal(got, want) {
+			t.Errorf("%s: got %q, want %q", name, got, want)
+		}
+	}
+}
+
+// grid returns an experiment in which the number of blocks is the index of the combination.
+func grid(factors ...Factor) *Experiment {
+	e := &Experiment{Factors: factors, Seeds: 1}
+	for i, levels := range Combine(factors) {
+		e.Combinations = append(e.Combinations, Combination{Levels: levels, Runs: []Run{passedRun(measured("a", int64(i), nil))}})
+	}
+	return e
+}
+
+func numbered(name string, count int) Factor {
+	f := Factor{Name: name}
+	for i := range count {
+		f.Values = append(f.Values, fmt.Sprint(i))
+	}
+	return f
+}
+
+func TestLinesFollowTheFirstFactor(t *testing.T) {
+	e := grid(Factor{"latency", []string{"1s", "0", "50ms"}}, numbered("b", 2), numbered("c", 2))
+	x := newAxis(e.Factors[0])
+	d := drawing{x: x, lines: e.seriesOf(Levels{"1"}, x)}
+
+	var got [][]float64
+	for _, s := range d.lines {
+		for _, m := range d.marks(blocks, s) {
+			got = append(got, []float64{m.x, m.center})
+		}
+	}
+
+	if want := [][]float64{{0, 5}, {50, 9}, {1000, 1}, {0, 7}, {50, 11}, {1000, 3}}; !reflect.DeepEqual(got, want) {
+		t.Errorf("got the points %v, want %v", got, want)
+	}
+}
+
+func TestEachExperimentCanBeDrawn(t *testing.T) {
+	for name, tt := range map[string]struct {
+		e               *Experiment
+		panels, omitted int
+	}{
+		"one value":        {grid(numbered("a", 1)), 1, 0},
+		"equal durations":  {grid(Factor{"a", []string{"1s", "1000ms"}}), 1, 0},
+		"huge numbers":     {grid(Factor{"a", []string{"9007199254740990", "9007199254740991"}}), 1, 0},
+		"markup":           {grid(Factor{"<a>", []string{"x < 1 && y", "</svg>"}}), 1, 0},
+		"too many lines":   {grid(numbered("a", 2), numbered("b", len(colors)+1)), 2, 0},
+		"too many panels":  {grid(numbered("a", 2), numbered("b", 1), numbered("c", maxPanels+3)), maxPanels, 3},
+		"nothing finished": {&Experiment{Factors: []Factor{numbered("a", 1)}, Combinations: []Combination{{Levels: Levels{"0"}}}}, 0, 0},
+	} {
+		panels, omitted := tt.e.Panels()
+		if len(panels) != tt.panels || omitted != tt.omitted {
+			t.Errorf("%s: got %d panels, and %d are omitted", name, len(panels), omitted)
+		}
+
+		for _, panel := range panels {
+			picture := panel.Charts[0].SVG
+			hasOnlyNumbers := !bytes.Contains(picture, []byte("NaN")) && !bytes.Contains(picture, []byte("Inf"))
+			if err := xml.Unmarshal(picture, new(struct{})); err != nil || !hasOnlyNumbers || bytes.Count(picture, []byte("</svg>")) != 1 {
+				t.Errorf("%s: got the error %v for\n%s", name, err, picture)
+			}
+		}
+	}
+}

@@ -1,0 +1,120 @@
+package experiment
+
+import (
+	"maps"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+)
+
+// Row has the numbers of one step of one run. It is a row of a table, so it repeats the test and the seed, and its
+// times are numbers of seconds.
+type Row struct {
+	Test     string            `json:"test"`
+	Settings map[string]string `json:"settings,omitempty"`
+	Seed     *uint64           `json:"seed,omitempty"` // processes have none
+	Step     string            `json:"step"`
+	Verdict  v1alpha1.Verdict  `json:"verdict"`
+
+	Seconds             float64 `json:"seconds"`
+	Blocks              int64   `json:"blocks"` // as the variable: without those that were in flight
+	LongestPauseSeconds float64 `json:"longestPauseSeconds"`
+	MaxRound            int64   `json:"maxRound"`
+
+	// These have an entry for each validator, also if it is 0. A mean would skip a missing entry, and be too high.
+	Stake  map[string]int64 `json:"stake,omitempty"`
+	Won    map[string]int64 `json:"won,omitempty"`
+	Missed map[string]int64 `json:"missed,omitempty"`
+
+	Load *Load `json:"load,omitempty"`
+
+	RunVerdict v1alpha1.Verdict `json:"runVerdict,omitempty"`
+	Replay     string           `json:"replay,omitempty"`
+
+	isMeasured bool // the faults of the step have taken effect
+	isFinal    bool // it is posnet's own last step
+}
+
+// Load counts the transfers of the load in a step. The latencies are absent if none was measured.
+type Load struct {
+	Sent      int64 `json:"sent"`
+	Committed int64 `json:"committed"`
+	Waiting   int64 `json:"waiting"`
+
+	P50Seconds      float64 `json:"p50Seconds,omitempty"`
+	P50IsLowerBound bool    `json:"p50IsLowerBound"`
+	P99Seconds      float64 `json:"p99Seconds,omitempty"`
+	P99IsLowerBound bool    `json:"p99IsLowerBound"`
+}
+
+// RowsOf returns a row for each step of a test that has begun. A step whose faults never took effect has measured
+// nothing, so its numbers are 0.
+func RowsOf(t *v1alpha1.PosTest, seed *uint64) []Row {
+	ownSteps := max(1, len(t.Spec.Steps)) // a test without steps gets one
+
+	var rows []Row
+	for i := range t.Status.Steps {
+		s := &t.Status.Steps[i]
+		row := Row{Test: t.Name, Seed: seed, Step: s.Name, Verdict: s.Verdict, isFinal: i == ownSteps}
+		if s.StartTime != nil {
+			row.setNumbers(s)
+		}
+		rows = append(rows, row)
+	}
+
+	return rows
+}
+
+func (r *Row) setNumbers(s *v1alpha1.TestStepStatus) {
+	r.isMeasured = true
+	r.Seconds = s.Duration.Seconds()
+	r.Blocks = max(0, s.Height-s.FromHeight-s.InFlight)
+	r.LongestPauseSeconds = s.MaxBlockTime.Seconds()
+	r.MaxRound = s.MaxRound
+
+	r.Won = s.Won
+	r.Missed = map[string]int64{}
+	for name := range s.Won {
+		r.Missed[name] = 0
+	}
+	maps.Copy(r.Missed, s.Missed)
+
+	if l := s.Load; l != nil {
+		r.Load = &Load{
+			Sent: l.Sent, Committed: l.Committed, Waiting: l.Waiting,
+			P50Seconds: l.P50.Seconds(), P50IsLowerBound: l.P50IsLowerBound,
+			P99Seconds: l.P99.Seconds(), P99IsLowerBound: l.P99IsLowerBound,
+		}
+	}
+}
+
+// Recorder notes the stakes during each step. An edit or a delegation can change them, and the status of a test has
+// only the newest ones.
+type Recorder struct{ stakes []map[string]int64 }
+
+// Observe must be called with each status of one run.
+func (r *Recorder) Observe(status *v1alpha1.PosTestStatus) {
+	if len(status.Steps) < len(r.stakes) { // the test repeats
+		r.stakes = nil
+	}
+
+	// The step that was the last one before this status has lasted until now, too.
+	first := max(0, len(r.stakes)-1)
+	for len(r.stakes) < len(status.Steps) {
+		r.stakes = append(r.stakes, map[string]int64{})
+	}
+	for _, stakes := range r.stakes[first:] {
+		for _, n := range status.Nodes {
+			stakes[n.Name] = n.Stake
+		}
+	}
+}
+
+// Rows is like RowsOf, with the stakes at the end of each step.
+func (r *Recorder) Rows(t *v1alpha1.PosTest, seed *uint64) []Row {
+	rows := RowsOf(t, seed)
+	for i := range min(len(rows), len(r.stakes)) {
+		rows[i].Stake = r.stakes[i]
+	}
+
+	return rows
+}

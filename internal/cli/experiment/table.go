@@ -1,0 +1,203 @@
+package experiment
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+)
+
+// lowerBoundMark precedes a latency that is the age of a waiting transfer.
+const lowerBoundMark = ">="
+
+// noValue fills the cell of a measure that no run has.
+const noValue = "-"
+
+// skipped is the verdict of a step that a run has not reached.
+const skipped v1alpha1.Verdict = "Skipped"
+
+// Table summarizes the seeds of each combination.
+type Table struct {
+	Header []string
+	Lines  []Line
+	Legend []string
+}
+
+// Line is a row of a table.
+type Line struct {
+	Cells   []string
+	Failure *Failure // only in the last line of a combination
+}
+
+// Failure describes the first run of a combination that has not passed.
+type Failure struct{ Text, Replay string }
+
+// Table has a line for each combination and step. The final check has one only if it has not passed.
+func (e *Experiment) Table() Table {
+	measures := e.measures()
+
+	t := Table{Header: e.header("VERDICT")}
+	for _, m := range measures {
+		t.Header = append(t.Header, m.header)
+	}
+
+	for i := range e.Combinations {
+		if c := &e.Combinations[i]; len(c.Runs) > 0 {
+			t.Lines = append(t.Lines, e.linesOf(c, measures)...)
+		}
+	}
+
+	if e.Seeds > 1 {
+		t.Legend = append(t.Legend, "Each number is the median of the seeds, with their range in parentheses.")
+	}
+	if t.hasLowerBound(len(measures)) {
+		t.Legend = append(t.Legend, lowerBoundMark+" marks a lower bound: the age of transfers that still wait.")
+	}
+	return t
+}
+
+func (e *Experiment) header(more ...string) (header []string) {
+	for _, factor := range e.Factors {
+		header = append(header, factor.Name)
+	}
+
+	return slices.Concat(header, []string{"STEP"}, more)
+}
+
+func (e *Experiment) linesOf(c *Combination, measures []measure) (lines []Line) {
+	hasNotPassed := func(r Row) bool { return r.Verdict != v1alpha1.VerdictPassed }
+
+	for step, row := range c.steps() {
+		if row.isFinal && !slices.ContainsFunc(c.rowsOf(step), hasNotPassed) {
+			continue
+		}
+
+		cells := slices.Concat(c.Levels, []string{row.Step, e.count(c.verdictsOf(step))})
+		for _, m := range measures {
+			cells = append(cells, c.cell(m, step))
+		}
+		lines = append(lines, Line{Cells: cells})
+	}
+
+	if len(lines) == 0 { // no run has reached its first step
+		verdicts := map[v1alpha1.Verdict]int{}
+		for _, run := range c.Runs {
+			verdicts[run.Verdict]++
+		}
+
+		cells := slices.Concat(c.Levels, []string{noValue, e.count(verdicts)}, slices.Repeat([]string{noValue}, len(measures)))
+		lines = []Line{{Cells: cells}}
+	}
+
+	lines[len(lines)-1].Failure = c.failure()
+	return lines
+}
+
+// verdictsOf returns the number of runs with each verdict of a step.
+func (c *Combination) verdictsOf(step int) map[v1alpha1.Verdict]int {
+	rows := c.rowsOf(step)
+	counts := map[v1alpha1.Verdict]int{skipped: len(c.Runs) - len(rows)}
+	for _, row := range rows {
+		counts[row.Verdict]++
+	}
+
+	return counts
+}
+
+// count returns a text such as "7 Passed, 3 Failed".
+func (e *Experiment) count(counts map[v1alpha1.Verdict]int) string {
+	var texts []string
+	for _, verdict := range []v1alpha1.Verdict{v1alpha1.VerdictPassed, v1alpha1.VerdictFailed, v1alpha1.VerdictError, skipped} {
+		switch {
+		case counts[verdict] == 0:
+		case e.Seeds == 1:
+			texts = append(texts, string(verdict))
+		default:
+			texts = append(texts, fmt.Sprintf("%d %s", counts[verdict], verdict))
+		}
+	}
+	return strings.Join(texts, ", ")
+}
+
+// cell returns a text such as "216 (204-231)".
+func (c *Combination) cell(m measure, step int) string {
+	s, ok := c.spreadOf(m, step)
+	if !ok {
+		return noValue
+	}
+
+	decimals := 0
+	if m.isShare {
+		decimals = 1
+	}
+
+	format := func(v float64) string { return strconv.FormatFloat(v, 'f', decimals, 64) }
+	text := format(s.center)
+	if s.isLowerBound {
+		text = lowerBoundMark + text
+	}
+	if format(s.low) != format(s.high) {
+		text += fmt.Sprintf(" (%s-%s)", format(s.low), format(s.high))
+	}
+	return text
+}
+
+func (c *Combination) failure() *Failure {
+	i := slices.IndexFunc(c.Runs, func(r Run) bool { return r.Verdict != v1alpha1.VerdictPassed })
+	if i < 0 {
+		return nil
+	}
+
+	run := c.Runs[i]
+	text := fmt.Sprintf("%s: %s", run.Verdict, run.Message)
+	if run.Seed != nil {
+		text = fmt.Sprintf("%s with seed %d: %s", run.Verdict, *run.Seed, run.Message)
+	}
+	return &Failure{Text: text, Replay: run.Replay}
+}
+
+// hasLowerBound looks at the last columns only, because a setting can begin with the mark, too.
+func (t Table) hasLowerBound(measures int) bool {
+	isMarked := func(cell string) bool { return strings.HasPrefix(cell, lowerBoundMark) }
+
+	return slices.ContainsFunc(t.Lines, func(l Line) bool { return slices.ContainsFunc(l.Cells[len(l.Cells)-measures:], isMarked) })
+}
+
+// Wins compares the blocks that each entry of spec.validators has won with its stake. It has no lines unless stakes vary.
+func (e *Experiment) Wins() Table {
+	rivals := e.rivals()
+	t := Table{Header: e.header(rivals...)}
+	if len(rivals) == 0 {
+		return t
+	}
+
+	for i := range e.Combinations {
+		c := &e.Combinations[i]
+		for step, row := range c.steps() {
+			if row.isFinal {
+				continue
+			}
+
+			cells := slices.Concat(c.Levels, []string{row.Step})
+			for _, entry := range rivals {
+				cells = append(cells, c.winsCell(entry, step))
+			}
+			t.Lines = append(t.Lines, Line{Cells: cells})
+		}
+	}
+
+	t.Legend = []string{"Percent of the stake -> percent of the blocks won, with replicas, in all seeds together."}
+	return t
+}
+
+// winsCell returns a text such as "30.0 -> 28.6 (22.0-35.1)".
+func (c *Combination) winsCell(entry string, step int) string {
+	stake, ok := c.spreadOf(stakeShare(entry), step)
+	if !ok {
+		return noValue
+	}
+
+	return fmt.Sprintf("%.1f -> %s", stake.center, c.cell(winShare(entry), step))
+}

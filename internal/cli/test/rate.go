@@ -1,0 +1,29 @@
+package test
+
+import (
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/cli/usage"
+)
+
+// maxTestRate is that of spec.load.rate.
+const maxTestRate = 10_000
+
+func isValidRate(rate int) bool { return rate >= 1 && rate <= maxTestRate }
+
+func (f *testFlags) checkRate() error {
+	switch {
+	case !f.hasRateFlag:
+	case !isValidRate(f.rate):
+		return usage.Errorf("--rate %d is invalid: must be from 1 to %d", f.rate, maxTestRate)
+	case f.random || f.conformance:
+		return usage.Errorf("--rate cannot be combined with --random or --conformance, because they choose their own load")
+	}
+	return nil
+}
+
+// applyRate replaces the load of a test with that of --rate.
+func (f *testFlags) applyRate(t *v1alpha1.PosTest) {
+	if f.hasRateFlag {
+		t.Spec.Load = &v1alpha1.TestLoad{Rate: int32(f.rate)}
+	}
+}

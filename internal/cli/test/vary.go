@@ -1,0 +1,213 @@
+package test
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/cli/experiment"
+	"github.com/posnet/posnet/internal/cli/local"
+	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/manifest"
+)
+
+// A combination of --vary is a test with further flags: --latency, --rate, and one --spec with all paths. So its replay
+// command needs no --vary, and searches for the cause of a failure like any other.
+
+// The names of --vary that are no paths in the spec of a network.
+const (
+	latencyName = "latency"
+	rateName    = "load.rate"
+)
+
+// maxCombinations keeps the check before the first run within seconds. The runs of all combinations are limited by
+// maxReportedSeeds, because their rows stay in memory.
+const maxCombinations = 1000
+
+// clusterFields describe pods. Their combinations would have equal results here, as if the field did not matter.
+var clusterFields = []string{"image", "template"}
+
+// parseFactors reads the values of --vary.
+func (f *testFlags) parseFactors() ([]experiment.Factor, error) {
+	var factors []experiment.Factor
+	combinations := 1
+
+	for _, text := range f.vary {
+		factor, err := parseFactor(text)
+		if err == nil {
+			err = f.checkName(factor.Name, factors)
+		}
+		if err != nil {
+			return nil, usage.Errorf("--vary %.200q is invalid: %v", text, err)
+		}
+
+		factors = append(factors, factor)
+		if combinations *= len(factor.Values); combinations > maxCombinations {
+			return nil, usage.Errorf("--vary gives more than %d combinations: use fewer values, or several commands", maxCombinations)
+		}
+	}
+
+	return factors, nil
+}
+
+// parseFactor cuts at the first equals sign, because a rule can have more.
+func parseFactor(text string) (experiment.Factor, error) {
+	name, list, hasValues := strings.Cut(text, "=")
+	factor := experiment.Factor{Name: strings.TrimPrefix(strings.TrimSpace(name), "spec.")}
+	if !hasValues {
+		return factor, errors.New("write NAME=VALUE,VALUE, such as latency=0,50ms")
+	}
+
+	values := strings.Split(list, ",")
+	if list = strings.TrimSpace(list); strings.HasPrefix(list, "[") {
+		var err error
+		if values, err = manifest.SplitList(list); err != nil {
+			return factor, err
+		}
+	}
+
+	isListed := map[string]bool{}
+	for _, value := range values {
+		value = strings.TrimSpace(value)
+		if isListed[value] {
+			return factor, fmt.Errorf("it has the value %.200q twice", value)
+		}
+		isListed[value] = true
+		factor.Values = append(factor.Values, value)
+	}
+
+	if len(values) == 0 || isListed[""] {
+		return factor, errors.New("a value is empty")
+	}
+	return factor, nil
+}
+
+func (f *testFlags) checkName(name string, earlier []experiment.Factor) error {
+	for _, other := range earlier {
+		if strings.HasPrefix(name+".", other.Name+".") || strings.HasPrefix(other.Name, name+".") {
+			return fmt.Errorf("another --vary sets %s", other.Name)
+		}
+	}
+
+	switch {
+	case name == latencyName && !f.simulate:
+		return errors.New("latency requires --simulate: to slow real nodes, give a step of the test a delay")
+	case name == latencyName && f.hasLatencyFlag:
+		return errors.New("--latency sets the same: remove it")
+	case name == rateName && f.hasRateFlag:
+		return errors.New("--rate sets the same: remove it")
+	case slices.Contains(clusterFields, fieldOf(name)):
+		return errors.New("only a cluster uses this field")
+	}
+	return nil
+}
+
+// fieldOf returns the first field of a path, in the spec or in a validator.
+func fieldOf(path string) string {
+	if name, ok := (manifest.Setting{Path: path}).Validator(); ok {
+		path = strings.TrimPrefix(path, "validators."+name+".")
+	}
+
+	field, _, _ := strings.Cut(path, ".")
+	return field
+}
+
+func (f *testFlags) checkVaryFlags() error {
+	switch {
+	case len(f.vary) == 0 && f.csv != "" && !(f.simulate && f.hasSeedsFlag):
+		return usage.Errorf("--csv requires --vary, or --simulate with --seeds")
+	case len(f.vary) == 0:
+	case f.random:
+		return usage.Errorf("--vary cannot be combined with --random, because each seed would have other steps")
+	case f.conformance:
+		return usage.Errorf("--vary cannot be combined with --conformance, because that has its own network")
+	case f.simulate && f.dir != "":
+		return usage.Errorf("--dir has no effect with --vary and --simulate: for the log of a run, give it to its replay command")
+	}
+	return nil
+}
+
+// with returns the flags of one combination.
+func (f *testFlags) with(factors []experiment.Factor, levels experiment.Levels) (*testFlags, error) {
+	variant := *f
+	variant.vary = nil
+
+	for i, value := range levels {
+		if err := variant.set(factors[i].Name, value); err != nil {
+			return nil, err
+		}
+	}
+	if len(variant.settings) == 0 {
+		return &variant, nil
+	}
+
+	spec, err := manifest.EditOf(variant.settings)
+	if err != nil {
+		return nil, err
+	}
+	variant.specs = append(slices.Clone(f.specs), spec)
+
+	var warnings []string
+	variant.settingsEdit, warnings, err = manifest.ParseEdit(spec)
+	Warn(f.errs, warnings...)
+
+	return &variant, err
+}
+
+func (f *testFlags) set(name, value string) (err error) {
+	switch name {
+	case latencyName:
+		f.hasLatencyFlag = true
+		if f.latency, err = time.ParseDuration(value); err != nil || !isValidLatency(f.latency) {
+			return fmt.Errorf("%s must be a duration from 0 to %v, such as 50ms", name, maxLatency)
+		}
+	case rateName:
+		f.hasRateFlag = true
+		if f.rate, err = strconv.Atoi(value); err != nil || !isValidRate(f.rate) {
+			return fmt.Errorf("%s must be an integer from 1 to %d", name, maxTestRate)
+		}
+	default:
+		f.settings = append(f.settings, manifest.Setting{Path: name, Value: value})
+	}
+
+	return nil
+}
+
+// applySettings merges the paths of a combination into a network. A misspelled name would add a validator, so it is an error.
+func (f *testFlags) applySettings(n *v1alpha1.PosNetwork) error {
+	if len(f.settings) == 0 {
+		return nil
+	}
+
+	var names []string
+	for _, v := range n.Spec.Validators {
+		names = append(names, v.Name)
+	}
+	for _, s := range f.settings {
+		if name, ok := s.Validator(); ok && !slices.Contains(names, name) {
+			return fmt.Errorf("spec.validators has no entry %.64q: use %s", name, strings.Join(names, ", "))
+		}
+	}
+
+	return local.MergeEdit(n, f.settingsEdit)
+}
+
+// distinctWriter omits what it has written before. Each combination would repeat the warnings about its files.
+type distinctWriter struct {
+	out       io.Writer
+	isWritten map[string]bool
+}
+
+func (w distinctWriter) Write(text []byte) (int, error) {
+	if w.isWritten[string(text)] {
+		return len(text), nil
+	}
+
+	w.isWritten[string(text)] = true
+	return w.out.Write(text)
+}

@@ -1,0 +1,119 @@
+package testreport
+
+import (
+	"fmt"
+	"html/template"
+
+	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/cli/experiment"
+)
+
+// maxTableLines limits a table in a page. The terminal and the CSV have all lines.
+const maxTableLines = 1000
+
+// CSV returns the results of all runs as one file.
+func CSV(runs []*Run) ([]byte, error) {
+	var factors []experiment.Factor
+	var rows []experiment.Row
+	for _, r := range runs {
+		if r.Experiment != nil {
+			factors = r.Experiment.Factors
+		}
+		rows = append(rows, r.Results...)
+	}
+
+	return experiment.CSV(factors, rows), nil
+}
+
+// FinishExperiment prints the tables of an experiment, and its verdict.
+func (p *Progress) FinishExperiment(r *Run) {
+	for _, t := range []experiment.Table{r.Experiment.Table(), r.Experiment.Wins()} {
+		for _, line := range experimentLines(t) {
+			p.Print("%s", line)
+		}
+	}
+
+	p.Print("")
+	p.Print("%s: %s", r.Test.Status.Verdict, r.Outcome())
+}
+
+// experimentLines returns a table with each failure below its line.
+func experimentLines(t experiment.Table) []string {
+	if len(t.Lines) == 0 {
+		return nil
+	}
+
+	var rows [][]any
+	for _, line := range t.Lines {
+		rows = append(rows, cells(line.Cells))
+	}
+	texts := table(cells(t.Header), rows)
+	headerLines := len(texts) - len(rows)
+
+	lines := append([]string{}, texts[:headerLines]...)
+	for i, line := range t.Lines {
+		lines = append(lines, texts[headerLines+i])
+		if f := line.Failure; f != nil {
+			lines = append(lines, "      "+f.Text, "      replay: "+f.Replay)
+		}
+	}
+
+	for _, text := range t.Legend {
+		lines = append(lines, "  "+text)
+	}
+	return lines
+}
+
+func cells(texts []string) (row []any) {
+	for _, text := range texts {
+		row = append(row, text)
+	}
+
+	return row
+}
+
+// Outcome counts the runs of an experiment.
+func (r *Run) Outcome() string {
+	e := r.Experiment
+	finished, passed := e.Count()
+	planned := len(e.Combinations) * e.Seeds
+
+	switch {
+	case finished < planned:
+		return fmt.Sprintf("interrupted after %d of %s, of which %d passed", finished, printable.Count(planned, "run"), passed)
+	case passed < finished:
+		return fmt.Sprintf("%d of %s did not pass", finished-passed, printable.Count(finished, "run"))
+	}
+	return fmt.Sprintf("%s of %s", printable.Count(finished, "run"), printable.Count(len(e.Combinations), "combination"))
+}
+
+// experimentView is an experiment on a page.
+type experimentView struct {
+	Panels        []experiment.Panel
+	OmittedPanels int
+	Tables        []tableView
+}
+
+type tableView struct {
+	experiment.Table
+	Title        string
+	OmittedLines int
+}
+
+func newExperimentView(e *experiment.Experiment) *experimentView {
+	v := &experimentView{}
+	v.Panels, v.OmittedPanels = e.Panels()
+
+	for _, t := range []tableView{{Table: e.Table(), Title: "Results"}, {Table: e.Wins(), Title: "Stakes and wins"}} {
+		shown := min(len(t.Lines), maxTableLines)
+		t.OmittedLines = len(t.Lines) - shown
+		t.Lines = t.Lines[:shown]
+		if shown > 0 {
+			v.Tables = append(v.Tables, t)
+		}
+	}
+	return v
+}
+
+// inlineSVG marks a chart as safe. Package plot has escaped its texts.
+func inlineSVG(c experiment.Chart) template.HTML { return template.HTML(c.SVG) }

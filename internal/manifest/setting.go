@@ -1,0 +1,163 @@
+package manifest
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/posnet/posnet/internal/basics/printable"
+)
+
+// Setting is a value for one field of a network's spec.
+type Setting struct {
+	// Path selects the items of a list by their names, as in validators.alice.stake.
+	Path string
+	// Value is YAML. If the field is a string, it is that string, so that the rule true needs no quotes.
+	Value string
+}
+
+// Validator returns the name of the entry of spec.validators in which the setting is.
+func (s Setting) Validator() (name string, ok bool) {
+	rest, ok := strings.CutPrefix(s.Path, "validators.")
+	name, _, _ = strings.Cut(rest, ".")
+
+	return name, ok
+}
+
+// EditOf returns one line for ParseEdit with all the settings. No path may be a part of another.
+func EditOf(settings []Setting) (string, error) {
+	root := &yaml.Node{Kind: yaml.MappingNode}
+	for _, s := range settings {
+		if err := s.addTo(root); err != nil {
+			return "", err
+		}
+	}
+
+	return inline(root)
+}
+
+func (s Setting) addTo(node *yaml.Node) error {
+	field := loadSchema().Properties["spec"]
+	parent := "spec"
+
+	for name := range strings.SplitSeq(s.Path, ".") {
+		switch {
+		case field.ListType == "map":
+			node = namedItem(node, field.ListMapKeys[0], name)
+			field = field.Items
+		case field.child(name) != nil:
+			node = fieldValue(node, name)
+			field = field.child(name)
+		case len(field.Properties) > 0:
+			return fmt.Errorf("%s has no field %.64q: use %s", parent, name, strings.Join(slices.Sorted(maps.Keys(field.Properties)), ", "))
+		default:
+			return fmt.Errorf("%s has no field %.64q: it is %s", parent, name, field.describe())
+		}
+		parent += "." + printable.Line(name, maxQuotedBytes)
+	}
+
+	value, err := s.parse(field)
+	if err != nil {
+		return err
+	}
+	if isItem := len(node.Content) > 0; isItem && value.Kind != yaml.MappingNode {
+		return fmt.Errorf("%s is an object: select one of its fields, or give values such as {stake: 5}", parent)
+	}
+
+	value.Content = append(node.Content, value.Content...) // an item keeps its name
+	*node = *value
+	return nil
+}
+
+func (s Setting) parse(field *schema) (*yaml.Node, error) {
+	if field.Type == "string" {
+		return quoted(s.Value), nil
+	}
+	return parseValue(s.Value)
+}
+
+// fieldValue returns the value of a field of an object. It adds the field if that is missing.
+func fieldValue(object *yaml.Node, name string) *yaml.Node {
+	object.Kind = yaml.MappingNode
+	for pair := range slices.Chunk(object.Content, 2) {
+		if pair[0].Value == name {
+			return pair[1]
+		}
+	}
+
+	value := &yaml.Node{}
+	object.Content = append(object.Content, &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: name}, value)
+	return value
+}
+
+// namedItem returns the object in a list whose key has this value. It adds the object if that is missing.
+func namedItem(list *yaml.Node, key, name string) *yaml.Node {
+	list.Kind = yaml.SequenceNode
+	for _, item := range list.Content {
+		if fieldValue(item, key).Value == name {
+			return item
+		}
+	}
+
+	item := &yaml.Node{}
+	*fieldValue(item, key) = *quoted(name)
+	list.Content = append(list.Content, item)
+	return item
+}
+
+func quoted(text string) *yaml.Node {
+	return &yaml.Node{Kind: yaml.ScalarNode, Style: yaml.DoubleQuotedStyle, Value: text}
+}
+
+// SplitList returns the items of a YAML list as values of settings. Scalars lose their quotes.
+func SplitList(text string) ([]string, error) {
+	list, err := parseValue(text)
+	if err != nil {
+		return nil, err
+	}
+	if list.Kind != yaml.SequenceNode {
+		return nil, errors.New("it is no list")
+	}
+
+	var values []string
+	for _, item := range list.Content {
+		value := item.Value
+		if item.Kind != yaml.ScalarNode {
+			if value, err = inline(item); err != nil {
+				return nil, err
+			}
+		}
+		values = append(values, value)
+	}
+	return values, nil
+}
+
+// parseValue keeps the spelling of a value, which ParseEdit checks. In a list of its own, nothing can follow it unnoticed.
+func parseValue(text string) (*yaml.Node, error) {
+	var lists map[string][]yaml.Node
+	err := yaml.Unmarshal([]byte("values: ["+text+"]"), &lists)
+
+	values := lists["values"]
+	if isOneValue := err == nil && len(lists) == 1 && len(values) == 1; !isOneValue || hasMarkup(&values[0]) {
+		return nil, fmt.Errorf("YAML does not read %.200q as it is written: put texts with punctuation in double quotes", text)
+	}
+	return &values[0], nil
+}
+
+// hasMarkup reports whether YAML has removed a part of a value. It takes the rule !a for a tag, for example.
+func hasMarkup(node *yaml.Node) bool {
+	hasComment := node.HeadComment+node.LineComment+node.FootComment != ""
+
+	return hasComment || node.Anchor != "" || node.Style&yaml.TaggedStyle != 0 || slices.ContainsFunc(node.Content, hasMarkup)
+}
+
+func inline(node *yaml.Node) (string, error) {
+	node.Style = yaml.FlowStyle
+	text, err := yaml.Marshal(node)
+
+	return strings.TrimSpace(string(text)), err
+}
