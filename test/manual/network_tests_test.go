@@ -7,9 +7,6 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-
-	"github.com/posnet/posnet/internal/testkits/programtest"
-	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 const networkTestsPage = docsDir + "network-tests.md"
@@ -19,10 +16,6 @@ var (
 	exampleName = regexp.MustCompile(`metadata: \{name: (\w+)\}`)
 	// stepFieldRow matches a table row that begins with a field of a step, and captures the YAML and the field's name.
 	stepFieldRow = regexp.MustCompile("(?m)^\\| `((\\w+): [^`]+)` \\|")
-	// scriptBlock matches a block of shell commands.
-	scriptBlock = regexp.MustCompile("(?s)```sh\n(.*?)```")
-	// tableRowCells matches a row of a table, and captures it without the outer bars.
-	tableRowCells = regexp.MustCompile(`(?m)^\| (.*) \|$`)
 )
 
 // TestNetworkTestCommands runs the commands of network-tests.md with the tests that the page shows.
@@ -50,37 +43,33 @@ func TestNetworkTestCommands(t *testing.T) {
 	}
 }
 
-// TestComparisonOfSettings runs the loop of network-tests.md. The table must have exactly the figures that it prints.
-func TestComparisonOfSettings(t *testing.T) {
-	suitetest.NeedProgram(t, "jq")
+// TestExperiments runs the commands of experiments.md. A seed determines each number, so the tables must be exact.
+func TestExperiments(t *testing.T) {
 	t.Parallel()
 
-	_, section, _ := strings.Cut(readText(t, networkTestsPage), "\n## Compare settings\n")
-	section, _, _ = strings.Cut(section, "\n## ")
-	tests, scripts, rows := words(yamlBlock, section), words(scriptBlock, section), words(tableRowCells, section)
-	if len(tests) != 1 || len(scripts) != 1 || len(rows) < 3 {
-		t.Fatalf("the section needs a test, a script and a table:\n%s", section)
-	}
-
-	var want strings.Builder
-	latencies := strings.Split(rows[0], " | ")[1:]
-	for _, row := range rows[2:] {
-		cells := strings.Split(row, " | ")
-		for i, figure := range cells[1:] {
-			fmt.Fprintln(&want, cells[0], latencies[i], figure)
-		}
-	}
-
+	const page = docsDir + "experiments.md"
+	text := strings.ReplaceAll(readText(t, page), " \\\n   ", "")
 	s := &shell{t: t, program: buildPosnet(t), dir: t.TempDir()}
-	s.saveTest(tests[0])
+	for _, example := range words(yamlBlock, text) {
+		s.saveTest(example)
+	}
 
-	cmd := programtest.Program{Path: "sh", Dir: s.dir, Env: programtest.Home(s.dir)}.Command(t.Context(), "-ec", scripts[0])
-	cmd.Env = append(cmd.Env, "PATH="+filepath.Dir(s.program)+string(os.PathListSeparator)+os.Getenv("PATH"))
-	var errs strings.Builder
-	cmd.Stderr = &errs
+	commands := parseCommands(text)
+	if len(commands) < 3 {
+		t.Fatalf("%s lacks commands", page)
+	}
 
-	if got, err := cmd.Output(); err != nil || string(got) != want.String() {
-		t.Errorf("the loop prints\n%s\nbut the table has\n%s\nerror: %v\n%s", got, &want, err, &errs)
+	for _, c := range commands {
+		if !strings.Contains(c.line, "--simulate") {
+			continue // processes take minutes, and their numbers vary
+		}
+
+		output := s.execute(c.line)
+		for line := range strings.Lines(c.shown) {
+			if line != "…\n" && !strings.Contains(output, line) {
+				t.Errorf("posnet %s does not print\n%s\nbut\n%s", c.line, line, output)
+			}
+		}
 	}
 }
 
