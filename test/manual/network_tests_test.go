@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/posnet/posnet/internal/testkits/programtest"
 )
 
 const networkTestsPage = docsDir + "network-tests.md"
@@ -69,6 +71,24 @@ func TestExperiments(t *testing.T) {
 			if line != "…\n" && !strings.Contains(output, line) {
 				t.Errorf("posnet %s does not print\n%s\nbut\n%s", c.line, line, output)
 			}
+		}
+	}
+}
+
+// A reader of "Change a rule" has the stock posnet in the PATH, with which a failure of the own build would pass.
+func TestReplayRunsTheProgramThatPrintedIt(t *testing.T) {
+	t.Parallel()
+
+	s := &shell{t: t, program: buildPosnet(t), dir: t.TempDir()}
+	s.saveTest(strings.Replace(fmt.Sprintf(oneStepTest, "until: blocks > 0"), "quickstart", "dev", 1))
+	if err := os.WriteFile(filepath.Join(s.dir, "posnet"), []byte("#!/bin/sh\nexit 1\n"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+
+	for dir, want := range map[string]string{s.dir: s.program, filepath.Dir(s.program): "posnet"} {
+		program := programtest.Program{Path: s.program, Dir: s.dir, Env: append(programtest.Home(s.dir), "PATH="+dir)}
+		if report := program.MustRun(t, "test", "-f", "row.yaml", "--simulate", "-o", "json"); !strings.Contains(report, `"`+want+" test ") {
+			t.Errorf("with %s in the PATH, the replay command does not run %s:\n%s", dir, want, report)
 		}
 	}
 }
