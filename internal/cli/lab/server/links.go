@@ -1,0 +1,209 @@
+package server
+
+import (
+	"context"
+	"errors"
+	"net"
+	"sync"
+
+	"github.com/posnet/posnet/internal/basics/pause"
+	"github.com/posnet/posnet/internal/basics/relay"
+)
+
+// maxConnections limits those of one link, so that a server cannot use up the files that the check may open.
+const maxConnections = 100
+
+// link carries the connections that one server opens to another.
+type link struct{ from, to int }
+
+type linkState struct {
+	listener    net.Listener
+	connections int
+	wasTried    bool // since the cluster has started
+	hasWorked   bool // since both of its servers have started
+}
+
+// links relay all traffic between the servers, so that a check can delay it, or cut it. A link keeps its address if
+// a server restarts on another port.
+type links struct {
+	mu      sync.Mutex
+	states  map[link]*linkState
+	targets map[int]string // the address of each server
+
+	connected  context.Context // ends with a cut
+	disconnect context.CancelFunc
+	released   chan struct{} // closed unless the traffic is held
+
+	forwarders sync.WaitGroup
+}
+
+func newLinks() *links {
+	l := &links{states: map[link]*linkState{}, targets: map[int]string{}, released: make(chan struct{})}
+	l.connected, l.disconnect = context.WithCancel(context.Background())
+	close(l.released)
+
+	return l
+}
+
+// listen opens a link at an address.
+func (l *links) listen(id link, address string) error {
+	listener, err := net.Listen("tcp", address)
+	if err != nil {
+		return err
+	}
+
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.states[id] = &linkState{listener: listener}
+
+	go l.accept(id, listener)
+	return nil
+}
+
+func (l *links) address(id link) string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	return l.states[id].listener.Addr().String()
+}
+
+func (l *links) accept(id link, listener net.Listener) {
+	for {
+		switch client, err := listener.Accept(); {
+		case errors.Is(err, net.ErrClosed):
+			return
+		case err != nil:
+			pause.For(context.Background(), probeInterval)
+		case !l.admit(id, client):
+			client.Close()
+		}
+	}
+}
+
+// admit starts to forward a connection, unless the link is cut or full.
+func (l *links) admit(id link, client net.Conn) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	state := l.states[id]
+	state.wasTried = true
+	if l.connected.Err() != nil || state.connections == maxConnections {
+		return false
+	}
+
+	state.connections++
+	ctx, target := l.connected, l.targets[id.to]
+	l.forwarders.Go(func() {
+		l.forward(ctx, state, client, target)
+
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		state.connections--
+	})
+	return true
+}
+
+func (l *links) forward(ctx context.Context, state *linkState, client net.Conn, target string) {
+	server, err := new(net.Dialer).DialContext(ctx, "tcp", target)
+	if err != nil {
+		client.Close()
+		return
+	}
+
+	l.mu.Lock()
+	state.hasWorked = true
+	l.mu.Unlock()
+
+	relay.Join(ctx, heldConn{client, func() { l.awaitRelease(ctx) }}, server.(*net.TCPConn))
+}
+
+// setTarget directs the links of a server to its new address.
+func (l *links) setTarget(server int, address string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	l.targets[server] = address
+	for id, state := range l.states {
+		if id.from == server || id.to == server {
+			state.hasWorked = false
+		}
+	}
+}
+
+// areUp reports whether each link that a server has tried has also carried a connection.
+func (l *links) areUp() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	for _, state := range l.states {
+		if state.wasTried && !state.hasWorked {
+			return false
+		}
+	}
+	return true
+}
+
+// Hold delays all traffic between the servers until release is called.
+func (l *links) Hold() (release func()) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	released := make(chan struct{})
+	l.released = released
+	return func() { close(released) }
+}
+
+func (l *links) awaitRelease(ctx context.Context) {
+	l.mu.Lock()
+	released := l.released
+	l.mu.Unlock()
+
+	select {
+	case <-released:
+	case <-ctx.Done():
+	}
+}
+
+// Cut closes all connections between the servers, and refuses new ones until heal is called. A library would take
+// about a minute to notice mere silence. When Cut returns, no further byte crosses.
+func (l *links) Cut() (heal func()) {
+	l.mu.Lock()
+	l.disconnect()
+	l.mu.Unlock()
+	l.forwarders.Wait()
+
+	return func() {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.connected, l.disconnect = context.WithCancel(context.Background())
+	}
+}
+
+func (l *links) close() {
+	l.Cut()
+
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for _, state := range l.states {
+		_ = state.listener.Close() // it has nothing to flush
+	}
+}
+
+// heldConn passes on what it reads, and writes, only after a wait.
+type heldConn struct {
+	net.Conn
+	wait func()
+}
+
+func (c heldConn) Read(data []byte) (int, error) {
+	n, err := c.Conn.Read(data)
+	c.wait()
+
+	return n, err
+}
+
+func (c heldConn) Write(data []byte) (int, error) {
+	c.wait()
+
+	return c.Conn.Write(data)
+}
