@@ -32,6 +32,10 @@ type Requirement struct {
 	Hint        string     `json:"hint,omitempty"`
 	Exchanges   []Exchange `json:"exchanges,omitempty"`
 
+	// If several servers have not met it, Story tells what the check has done, and Servers what each then returned.
+	Story   []string `json:"story,omitempty"`
+	Servers []Server `json:"servers,omitempty"`
+
 	// BlockedBy is the requirement whose mistake keeps this one from being checked. If it is empty for the result
 	// NotChecked, the server is not to blame.
 	BlockedBy string `json:"blockedBy,omitempty"`
@@ -59,16 +63,16 @@ func (r Requirement) Verdict() v1alpha1.Verdict {
 	return ""
 }
 
-// Transcript returns a line for each request and each response.
+// Transcript returns a line for each event of the story, for each request and response, and for each server.
 func (r Requirement) Transcript() []string {
-	var lines []string
+	lines := slices.Clone(r.Story)
 	for _, e := range r.Exchanges {
 		lines = append(lines, "→ "+e.Request)
 		if e.Response != "" {
 			lines = append(lines, "← "+e.Response)
 		}
 	}
-	return lines
+	return append(lines, serverLines(r.Servers)...)
 }
 
 // FromRequirements returns a run that ends now. It has passed if all requirements except the extras are met.
