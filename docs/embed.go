@@ -3,9 +3,9 @@ package docs
 
 import "embed"
 
-// Lab has the page of the lab in each language.
+// Lab has the pages of the labs in each language.
 //
-//go:embed lab.md lab.zh-CN.md
+//go:embed lab.md lab.zh-CN.md lab2.md lab2.zh-CN.md
 var Lab embed.FS
 
 // Pages has the text of the manual, without its pictures.

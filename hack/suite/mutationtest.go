@@ -23,8 +23,9 @@ var mutatedPackages = []string{
 	"internal/nettest", "internal/control/converge", "node/ledger", "node/consensus", "internal/control/poll",
 	"node/health/liveness", "internal/nettest/transfers",
 
-	"internal/cli/shrink", "internal/cli/lab/requirements", "internal/cli/lab/dialogue", "internal/control/mining",
-	"controllers/internal/miner", "controllers/internal/podcheck", "internal/manifest/inherit", "node/config/faultfile",
+	"internal/cli/shrink", "internal/cli/lab/requirements", "internal/cli/lab/dialogue", "internal/cli/lab/agreement",
+	"internal/control/mining", "controllers/internal/miner", "controllers/internal/podcheck", "internal/manifest/inherit",
+	"node/config/faultfile", "internal/cli/experiment",
 }
 
 // goalPercent of a package's mutants must be caught. It leaves room for those that change no behavior.

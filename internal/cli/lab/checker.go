@@ -20,7 +20,6 @@ import (
 	"github.com/posnet/posnet/internal/cli/lab/server"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/testreport"
-	"github.com/posnet/posnet/internal/nodeaccess/nodeurl"
 )
 
 // minStartTimeout is the time that a command gets to listen, even with a shorter --timeout. It may compile first.
@@ -53,9 +52,11 @@ type submission struct {
 	outcome
 }
 
-// checker checks the server at a URL. If it has a command, it runs that for the time of each check.
+// checker checks the servers at some URLs. If it has a command, it runs that for the time of each check.
 type checker struct {
-	url     *url.URL
+	isSecondLab bool
+
+	urls    []*url.URL // the second lab has none if it has a command
 	command []string
 	options requirements.Options
 	guide   marks.Guide
@@ -65,7 +66,7 @@ type checker struct {
 }
 
 func (c *checker) newResult(o outcome) result {
-	r := result{Server: nodeurl.Redact(c.url.String()), Seed: c.options.Seed, outcome: o}
+	r := result{Server: c.describeServers(), Seed: c.options.Seed, outcome: o}
 	if c.options.Span > 0 {
 		r.Span = c.options.Span.String()
 	}
@@ -77,7 +78,6 @@ func (c *checker) check(ctx context.Context, dir, label string) (outcome, *testr
 	defer c.status.Clear()
 
 	options := c.options
-	options.Dial = dialogue.NewDialer(c.url.String(), options.Timeout)
 	options.OnWait = func(what string, left time.Duration) {
 		if !c.hidesWaits {
 			c.status.Update("%s... %s (%v left)", label, what, left.Round(time.Second))
@@ -85,18 +85,23 @@ func (c *checker) check(ctx context.Context, dir, label string) (outcome, *testr
 	}
 
 	start := time.Now()
-	checked, command := c.run(ctx, dir, options)
-
-	name := "lab"
-	if options.Span > 0 {
+	name, play := "lab", c.run
+	switch {
+	case c.isSecondLab:
+		name, play = "second lab", c.runServers
+	case options.Span > 0:
 		name = fmt.Sprintf("lab homework with a span of %v", options.Span)
 	}
+
+	checked, command := play(ctx, dir, options)
 	run := testreport.FromRequirements(name, start, checked.Requirements)
-	run.Server = nodeurl.Redact(c.url.String())
+	run.Server = c.describeServers()
 	run.Seed = fmt.Sprint(options.Seed)
 	run.Note = strings.Join(checked.Notes, "; ")
-	run.Points = c.guide.Describe(c.guide.Mark(checked.Requirements)) + " points"
 	run.Command = command
+	if isPartial := c.isSecondLab && len(c.command) == 0; !isPartial {
+		run.Points = c.guide.Describe(c.guide.Mark(checked.Requirements)) + " points"
+	}
 
 	return outcome{
 		Verdict: run.Test.Status.Verdict, Message: run.Message(),
@@ -105,6 +110,7 @@ func (c *checker) check(ctx context.Context, dir, label string) (outcome, *testr
 }
 
 func (c *checker) run(ctx context.Context, dir string, options requirements.Options) (requirements.Outcome, *testreport.Command) {
+	options.Dial = dialogue.NewDialer(c.urls[0].String(), options.Timeout)
 	if len(c.command) == 0 {
 		return requirements.Check(ctx, options), nil
 	}
@@ -127,7 +133,7 @@ func (c *checker) run(ctx context.Context, dir string, options requirements.Opti
 }
 
 func (c *checker) startAndCheck(ctx context.Context, dir string, options requirements.Options) (requirements.Outcome, *testreport.Command) {
-	command := &testreport.Command{Line: printable.Escape(shell.Words(redact.Words(c.command)...)), Start: time.Now()}
+	command := c.newCommand()
 	process := server.Start(dir, c.command, redact.FromContext(ctx))
 
 	options.Failure = process.Failure
@@ -140,16 +146,20 @@ func (c *checker) startAndCheck(ctx context.Context, dir string, options require
 	return checked, command
 }
 
+func (c *checker) newCommand() *testreport.Command {
+	return &testreport.Command{Line: printable.Escape(shell.Words(redact.Words(c.command)...)), Start: time.Now()}
+}
+
 func (c *checker) port() server.Port {
 	defaults := map[string]int{"ws": 80, "http": 80, "wss": 443, "https": 443}
-	number, _ := strconv.Atoi(c.url.Port()) // the URL is valid, but may have no port
+	number, _ := strconv.Atoi(c.urls[0].Port()) // the URL is valid, but may have no port
 
-	return server.Port{Host: c.url.Hostname(), Number: cmp.Or(number, defaults[c.url.Scheme])}
+	return server.Port{Host: c.urls[0].Hostname(), Number: cmp.Or(number, defaults[c.urls[0].Scheme])}
 }
 
 // findOccupant returns why the command cannot listen at the URL; empty: it can.
 func (c *checker) findOccupant(ctx context.Context) phrase.Text {
-	if !c.port().IsTaken(ctx) {
+	if c.isSecondLab || !c.port().IsTaken(ctx) { // several servers get free ports
 		return phrase.Text{}
 	}
 	return phrase.Of("another program listens at %s: stop it; for a posnet network, run posnet down", c.port())

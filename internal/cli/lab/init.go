@@ -17,13 +17,12 @@ import (
 )
 
 const (
-	assignmentFile = "lab.md"
-	skeletonFile   = "skeleton.py"
+	assignmentFile       = "lab.md"
+	secondAssignmentFile = "lab2.md"
+	skeletonFile         = "skeleton.py"
 )
 
 var (
-	pages = map[phrase.Language]string{phrase.English: "lab.md", phrase.Chinese: "lab.zh-CN.md"}
-
 	translationLink = regexp.MustCompile(`(?m)^\[[^]]+\]\(lab[^)]*\.md\)\s+`)
 	relativeLink    = regexp.MustCompile(`\[([^][]+)\]\([^):]+\)`)
 )
@@ -37,9 +36,13 @@ func newInit() *cobra.Command {
 		Short: "Write the assignment and a server to start from",
 		Long: `Write the assignment to lab.md, and an unfinished server in Python to
 skeleton.py, both in the current directory. If one of them exists, nothing is
-written. Rename skeleton.py to server.py, which is the file that you hand in.`,
+written. Rename skeleton.py to server.py, which is the file that you hand in.
+
+With --servers 3, write only the second assignment to lab2.md. It extends your
+server of the first lab, so that three copies of it keep one ledger.`,
 		Example: `  posnet lab init
-  posnet lab init --lang zh    # the assignment in Chinese`,
+  posnet lab init --lang zh      # the assignment in Chinese
+  posnet lab init --servers 3    # the second assignment`,
 		Args:              usage.Args(""),
 		ValidArgsFunction: cobra.NoFileCompletions,
 	}
@@ -47,18 +50,23 @@ written. Rename skeleton.py to server.py, which is the file that you hand in.`,
 	tag := cmd.Flags().String("lang", string(phrase.English), "language of the assignment: en or zh")
 	usage.CompleteFlag(cmd, "lang", usage.Complete(usage.Words(string(phrase.English), string(phrase.Chinese))))
 
+	servers := cmd.Flags().Int("servers", 1, "number of servers in the assignment: 1, or 3 for the second lab")
+
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		language, ok := phrase.ParseLanguage(*tag)
 		if !ok {
 			return invalidLanguage(*tag)
 		}
 
-		skeleton := strings.ReplaceAll(example.Skeleton, "docs/lab.md", assignmentFile)
-		if err := createAll(handout{assignmentFile, assignment(language)}, handout{skeletonFile, skeleton}); err != nil {
+		if err := checkServerCount(*servers); err != nil {
 			return err
 		}
 
-		done := phrase.Of("wrote the assignment to %s, and a server to start from to %s: rename it to server.py", assignmentFile, skeletonFile)
+		files, done := handouts(*servers, language)
+		if err := createAll(files...); err != nil {
+			return err
+		}
+
 		_, err := fmt.Fprintln(cmd.OutOrStdout(), done.In(language))
 		return err
 	}
@@ -66,10 +74,27 @@ written. Rename skeleton.py to server.py, which is the file that you hand in.`,
 	return cmd
 }
 
-// assignment returns the page of the lab without its last section, which is for teachers. Links into the repository
+// handouts returns the files of the lab with so many servers, and the sentence that announces them.
+func handouts(servers int, language phrase.Language) ([]handout, phrase.Text) {
+	if servers > 1 {
+		second := handout{secondAssignmentFile, assignment(secondAssignmentFile, language)}
+		return []handout{second}, phrase.Of("wrote the second assignment to %s: extend your server of the first lab", second.name)
+	}
+
+	first := handout{assignmentFile, assignment(assignmentFile, language)}
+	skeleton := handout{skeletonFile, strings.ReplaceAll(example.Skeleton, "docs/lab.md", assignmentFile)}
+	done := phrase.Of("wrote the assignment to %s, and a server to start from to %s: rename it to server.py", first.name, skeleton.name)
+
+	return []handout{first, skeleton}, done
+}
+
+// assignment returns the page of a lab without its last section, which is for teachers. Links into the repository
 // become plain text.
-func assignment(language phrase.Language) string {
-	page, _ := docs.Lab.ReadFile(pages[language]) // reading an embedded file cannot fail
+func assignment(name string, language phrase.Language) string {
+	if language == phrase.Chinese {
+		name = strings.Replace(name, ".md", ".zh-CN.md", 1)
+	}
+	page, _ := docs.Lab.ReadFile(name) // reading an embedded file cannot fail
 
 	text := translationLink.ReplaceAllString(string(page), "")
 	text = text[:strings.LastIndex(text, "\n## ")]

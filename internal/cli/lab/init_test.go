@@ -4,6 +4,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"github.com/posnet/posnet/internal/cli/usage"
 )
 
 // execute runs the command lab, and returns both of its outputs.
@@ -74,6 +76,41 @@ func TestInitWritesAllOrNothing(t *testing.T) {
 		}
 		if _, err := execute(t, "init"); err != nil {
 			t.Errorf("after following the advice: %v", err)
+		}
+	}
+}
+
+func TestSecondAssignmentLeavesTheFirstAlone(t *testing.T) {
+	for language, lastSection := range map[string]string{"en": "## Marking guide", "zh": "## 评分参考"} {
+		t.Chdir(t.TempDir())
+		for _, servers := range []string{"1", "3"} {
+			if _, err := execute(t, "init", "--servers", servers, "--lang", language); err != nil {
+				t.Fatal(err)
+			}
+		}
+
+		text := readFile(t, secondAssignmentFile)
+		if !strings.Contains(text, lastSection) || !strings.Contains(text, "--peers") {
+			t.Errorf("the assignment in %s is incomplete", language)
+		}
+		for _, unwanted := range []string{".md)", "../", "solution", "--each", "English", "简体中文"} {
+			if strings.Contains(text, unwanted) {
+				t.Errorf("the assignment in %s contains %q", language, unwanted)
+			}
+		}
+	}
+}
+
+func TestWrongArgumentsOfTheSecondLab(t *testing.T) {
+	t.Chdir(t.TempDir())
+
+	for _, args := range []string{
+		"init --servers 2", "check --servers 2 -- true", "check --servers 0 -- true", "check --servers 3",
+		"check --servers 3 :1", "check --servers 3 :1 -- true", "check --servers 3 --span 10s -- true",
+		"check :1 :2", "check :1 :2 :1", "check :1 :2 :3 -- true", "check :1 :2 :3 :4 :5 :6 :7 :8 :9 :10 :11",
+	} {
+		if _, err := execute(t, strings.Fields(strings.ReplaceAll(args, " :", " ws://127.0.0.1:"))...); usage.ExitCode(err) != usage.ExitUsage {
+			t.Errorf("%s: got %v", args, err)
 		}
 	}
 }

@@ -1,7 +1,8 @@
-// Package lab has the commands for the lab of docs/lab.md, in which students write a ledger server.
+// Package lab has the commands for the labs of docs/lab.md and docs/lab2.md, in which students write a ledger server.
 package lab
 
 import (
+	"cmp"
 	"net/url"
 	"os/exec"
 	"path/filepath"
@@ -30,6 +31,7 @@ const (
 type checkFlags struct {
 	span, timeout time.Duration
 	seed          uint64
+	servers       int
 	language      string
 	each          []string
 	csv           string
@@ -47,7 +49,7 @@ func New() *cobra.Command {
 func newCheck() *cobra.Command {
 	var f checkFlags
 	cmd := &cobra.Command{
-		Use:   "check [URL] [-- COMMAND [ARG...]]",
+		Use:   "check [URL...] [-- COMMAND [ARG...]]",
 		Short: "Check a server against the requirements of the lab",
 		Long: `Send the requests of the lab to the websocket at URL, and list each requirement
 as met, not met or not checked. A requirement that is not met comes with its
@@ -65,12 +67,18 @@ records meanwhile.
 For the homework, it waits for four blocks, or three if --span is more than a
 minute. Set the same span in the server and here.
 
+In the second lab, three servers keep one ledger: see "posnet manual lab2". With
+--servers 3, start COMMAND three times, with --port, --id, --data and --peers.
+The check then also restarts the servers, and delays and cuts their links. With
+three or more URLs, it checks running servers as far as it can without that.
+
 The exit code is 0 if all requirements are met, 1 if one is not met, and 3 if
 the check could not finish. The extra does not count.`,
 		Example: `  posnet lab check ws://localhost:9000/ws               # blocks of three records
   posnet lab check ws://localhost:9000/ws --span 10s    # the homework
   posnet lab check -- python3 server.py
-  posnet lab check --each "handins/*" --csv marks.csv -- python3 server.py`,
+  posnet lab check --each "handins/*" --csv marks.csv -- python3 server.py
+  posnet lab check --servers 3 -- python3 server.py     # the second lab`,
 		ValidArgsFunction: usage.CompleteCommand,
 		Args:              f.check,
 		RunE:              f.run,
@@ -81,6 +89,7 @@ the check could not finish. The extra does not count.`,
 	flags.DurationVar(&f.span, "span", 0, "expect a block when the oldest and the newest record are this far apart")
 	flags.DurationVar(&f.timeout, "timeout", 10*time.Second,
 		"time to wait for a connection, a response or a late block; a COMMAND gets at least "+minStartTimeout.String()+" to start")
+	flags.IntVar(&f.servers, "servers", 1, "number of servers that COMMAND is started as: 1, or 3 for the second lab")
 	flags.Uint64Var(&f.seed, "seed", 1, "seed of the amounts and the order of the records")
 	flags.StringVar(&f.language, "lang", string(phrase.English), "language of requirements, problems and hints: en or zh")
 	flags.StringArrayVar(&f.each, "each", nil, "run the command in each directory that matches this `pattern`; can be repeated")
@@ -129,12 +138,20 @@ func (f *checkFlags) check(cmd *cobra.Command, args []string) error {
 		return usage.Errorf("--timeout %v is invalid: must be at most %v", f.timeout, maxDuration)
 	case !isLanguage:
 		return invalidLanguage(f.language)
+	case f.isSecondLab(own):
+		if err := cmp.Or(checkServerCount(f.servers), f.checkSecondLab(own, command)); err != nil {
+			return err
+		}
 	case len(command) == 0 || len(own) > 1:
 		if err := usage.Args("URL")(cmd, own); err != nil {
 			return err
 		}
 	}
 	return usage.CheckTimeout(f.timeout)
+}
+
+func (f *checkFlags) isSecondLab(args []string) bool {
+	return f.servers != 1 || (len(args) > 1 && isURL(args[1]))
 }
 
 func invalidLanguage(tag string) error {
@@ -144,14 +161,13 @@ func invalidLanguage(tag string) error {
 func (f *checkFlags) run(cmd *cobra.Command, args []string) error {
 	own, command := splitArgs(cmd, args)
 
-	address := assignedURL
-	if len(own) > 0 {
-		address = own[0]
+	if len(own) == 0 && !f.isSecondLab(own) {
+		own = []string{assignedURL}
 	}
 
-	target, err := nodeurl.Parse(address)
+	urls, err := parseURLs(own)
 	if err != nil {
-		return usage.Errorf("URL %.200q is invalid: %w", nodeurl.Redact(address), err)
+		return err
 	}
 	if err := findProgram(command); err != nil {
 		return err
@@ -162,7 +178,7 @@ func (f *checkFlags) run(cmd *cobra.Command, args []string) error {
 		return err
 	}
 
-	c := f.newChecker(cmd, target, command)
+	c := f.newChecker(cmd, urls, command)
 	if f.span == 0 && slices.ContainsFunc(command, func(arg string) bool { return strings.HasPrefix(arg, "--span") }) {
 		c.status.Print("only the command has --span: for the homework, also put it before the dashes")
 	}
@@ -192,16 +208,21 @@ func findProgram(command []string) error {
 	return usage.Errorf("cannot run the command: %w", err)
 }
 
-func (f *checkFlags) newChecker(cmd *cobra.Command, target *url.URL, command []string) *checker {
+func (f *checkFlags) newChecker(cmd *cobra.Command, urls []*url.URL, command []string) *checker {
 	language, _ := phrase.ParseLanguage(f.language) // check has tested it
 
+	isSecondLab := len(urls) != 1
+
 	guide := marks.Assignment
-	if f.span > 0 {
+	switch {
+	case isSecondLab:
+		guide = marks.SecondLab
+	case f.span > 0:
 		guide = marks.Homework
 	}
 
 	return &checker{
-		url: target, command: command, guide: guide, status: output.NewStatusLine(cmd.ErrOrStderr()),
+		isSecondLab: isSecondLab, urls: urls, command: command, guide: guide, status: output.NewStatusLine(cmd.ErrOrStderr()),
 		options: requirements.Options{Seed: f.seed, Language: language, Span: f.span, Timeout: f.timeout, StartTimeout: f.timeout},
 
 		// In the log of a class, the row of each student shows the progress.

@@ -26,7 +26,8 @@ func (f *checkFlags) checkOne(cmd *cobra.Command, c *checker, files testreport.F
 	o, run := c.check(cmd.Context(), "", "")
 
 	lines := describeRequirements(o.Requirements)
-	if run.Command != nil && o.Verdict != v1alpha1.VerdictPassed {
+	hasOwnOutput := c.isSecondLab // each of its mistakes has that of its servers
+	if run.Command != nil && o.Verdict != v1alpha1.VerdictPassed && !hasOwnOutput {
 		lines = append(lines, describeOutput(run.Command.Output)...)
 	}
 

@@ -10,6 +10,11 @@ sessions:
       - setup: rm lab.md skeleton.py
         run: posnet lab init --lang zh
         effect: grep 实验要求 lab.md
+      - run: posnet lab init --servers 3
+        effect: grep -e --peers lab2.md
+      - setup: cp "$(dirname "$SOLUTION")/solution2.py" server.py
+        run: posnet lab check --servers 3 -- python3 server.py
+        prints: ^Passed
       - setup: cp "$SOLUTION" server.py
         run: posnet lab check -- python3 server.py
         prints: &allMet ^Passed

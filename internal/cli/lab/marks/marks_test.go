@@ -10,8 +10,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/cli/lab/agreement"
 	"github.com/posnet/posnet/internal/cli/lab/phrase"
 	"github.com/posnet/posnet/internal/cli/lab/requirements"
+	"github.com/posnet/posnet/internal/cli/lab/server"
 	"github.com/posnet/posnet/internal/cli/testreport"
 	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
 )
@@ -74,6 +76,21 @@ func TestGuideIsThatOfThePage(t *testing.T) {
 
 	if !slices.Equal(marked, all) {
 		t.Errorf("the guide has %q, and the check %q", marked, all)
+	}
+}
+
+func TestSecondGuideIsThatOfThePage(t *testing.T) {
+	page, err := os.ReadFile("../../../../docs/lab2.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	checked := agreement.Skip(agreement.Options{Control: &server.Cluster{}}, phrase.Text{}).Requirements[1:] // connect earns nothing
+	for i, part := range SecondLab {
+		row := regexp.MustCompile(fmt.Sprintf("(?m)^\\| \\+?%v \\| .*`%s`", part.Points, checked[i].Name))
+		if !row.Match(page) || !slices.Equal(part.requirements, []string{checked[i].Name}) || len(checked) != len(SecondLab) {
+			t.Errorf("the page or the check disagrees with %+v", part)
+		}
 	}
 }
 

@@ -34,6 +34,16 @@ var Assignment = Guide{
 // Homework is the guide for a check with a span. The other requirements have cost their points in the assignment.
 var Homework = Guide{{Name: "homework", Points: 15, requirements: []string{"build", "wait", "trigger"}, needsAll: true}}
 
+// SecondLab is the guide of docs/lab2.md.
+var SecondLab = Guide{
+	{Name: "pools", Points: 15, requirements: []string{"pools"}},
+	{Name: "blocks", Points: 15, requirements: []string{"blocks"}},
+	{Name: "once", Points: 20, requirements: []string{"once"}},
+	{Name: "spend", Points: 10, requirements: []string{"spend"}},
+	{Name: "return", Points: 15, requirements: []string{"return"}},
+	{Name: "extra", Points: 5, requirements: []string{"partition"}},
+}
+
 // Total is the key of the sum in Points.
 const Total = "total"
 

@@ -1,7 +1,12 @@
 package phrase
 
-// chinese has the translation of each format. Its terms are those of docs/lab.zh-CN.md.
-var chinese = byEnglish([][2]string{
+import "slices"
+
+// chinese has the translation of each format.
+var chinese = byEnglish(slices.Concat(firstLab, secondLab))
+
+// firstLab has the terms of docs/lab.zh-CN.md.
+var firstLab = [][2]string{
 	{"the server no longer accepts connections", "服务器不再接受连接"},
 	{
 		"The server has probably crashed. Look for an exception in its output.",
@@ -296,7 +301,7 @@ var chinese = byEnglish([][2]string{
 		"another program listens at %s: stop it; for a posnet network, run posnet down",
 		"另一个程序正在监听 %s：请停止它；如果是 posnet 网络，请运行 posnet down",
 	},
-})
+}
 
 func byEnglish(pairs [][2]string) map[string]string {
 	translations := map[string]string{}

@@ -1,0 +1,162 @@
+package agreement
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/posnet/posnet/internal/cli/lab/phrase"
+	"github.com/posnet/posnet/internal/cli/lab/requirements"
+	"github.com/posnet/posnet/internal/cli/testreport"
+	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
+)
+
+// checkModel returns the outcome, and the virtual time that the check has taken.
+func checkModel(t *testing.T, m *model, change func(*Options, context.CancelFunc)) (outcome requirements.Outcome, elapsed time.Duration) {
+	if m.lag == 0 {
+		m.lag = 250 * time.Millisecond
+	}
+
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithCancel(t.Context())
+		defer time.Sleep(m.lag)
+		defer cancel()
+		go m.run(ctx)
+
+		o := Options{
+			Servers: Servers, Dial: m.dial, Control: m, Seed: 1, Language: phrase.English,
+			Timeout: 10 * time.Second, StartTimeout: 30 * time.Second, OnWait: func(string, time.Duration) {},
+		}
+		if change != nil {
+			change(&o, cancel)
+		}
+
+		start := time.Now()
+		outcome = Check(ctx, o)
+		elapsed = time.Since(start)
+	})
+	return outcome, elapsed
+}
+
+// summarize has a sign for each requirement: + met, - not met, b blocked by a mistake, ? undecided.
+func summarize(o requirements.Outcome) (signs string) {
+	for _, r := range o.Requirements {
+		switch {
+		case r.Result == testreport.Met:
+			signs += "+"
+		case r.Result == testreport.NotMet:
+			signs += "-"
+		case r.IsInconclusive():
+			signs += "?"
+		default:
+			signs += "b"
+		}
+	}
+	return signs
+}
+
+func TestRightServersMeetAll(t *testing.T) {
+	for name, tt := range map[string]struct {
+		newModel func() *model
+		limit    time.Duration
+	}{
+		"prompt":             {func() *model { return &model{} }, 30 * time.Second},
+		"slow messages":      {func() *model { return &model{lag: 3 * time.Second} }, 2 * time.Minute},
+		"builder that polls": {func() *model { return &model{lag: time.Second, buildInterval: builderInterval} }, 2 * time.Minute},
+		"no rule for ties":   {func() *model { return &model{breaksNoTie: true} }, time.Minute},
+		"refuses at first":   {func() *model { return &model{isWarming: true} }, time.Minute},
+	} {
+		for seed := range uint64(Servers) {
+			o, elapsed := checkModel(t, tt.newModel(), func(o *Options, _ context.CancelFunc) { o.Seed = seed })
+			if summarize(o) != "+++++++" || elapsed > tt.limit {
+				t.Errorf("%s, seed %d: after %v, got %+v", name, seed, elapsed, o)
+			}
+		}
+	}
+}
+
+func TestOneMistakeFailsOneRequirement(t *testing.T) {
+	for defect, tt := range map[defect]struct{ signs, quoted string }{
+		neverListens: {"-bbbbbb", "server 1"},
+		refuses:      {"+-bbbbb", "503"},
+		noGossip:     {"+-bbbbb", "server 1 lacks #1"},
+		echo:         {"+-bbbbb", "#1"},
+		newTime:      {"+-+++++", `"t" of #1`},
+		lateBuilder:  {"++-bbbb", "#1 #2 #3"},
+		ownHashes:    {"++-bbbb", `"prev_hash"`},
+		neverRests:   {"++-bbbb", ""},
+		neverAdopts:  {"+++-b+b", "block 1 is [#4 #5 #6] on server 0, but [#7 #8 #9] on server 1"},
+		losesRecords: {"+++-b+b", "has accepted"},
+		repeats:      {"+++-b++", "more than once"},
+		overdraws:    {"++++-++", "both"},
+		keepsRival:   {"++++-++", "keeps"},
+		crashes:      {"++++-++", "exit status 1"},
+		noCatchUp:    {"+++++-+", "server 0 has 0 of"},
+		noReconnect:  {"++++++-", "block 0"},
+		sharesData:   {"???????", ""},
+		keepsData:    {"???????", ""},
+	} {
+		o, elapsed := checkModel(t, &model{defect: defect}, nil)
+		if got := summarize(o); got != tt.signs || elapsed > 5*time.Minute {
+			t.Errorf("%s: after %v, got %s, want %s: %+v", defect, elapsed, got, tt.signs, o)
+			continue
+		}
+
+		if i := strings.Index(tt.signs, "-"); i >= 0 {
+			r := o.Requirements[i]
+			if !strings.Contains(r.Reason, tt.quoted) || r.Hint == "" || r.Servers[2].Output[0] != "output 2" {
+				t.Errorf("%s: got %+v, want a reason with %q", defect, r, tt.quoted)
+			}
+		}
+	}
+}
+
+func TestReportBeginsBeforeTheFirstDifference(t *testing.T) {
+	o, _ := checkModel(t, &model{defect: neverAdopts}, nil)
+
+	failed := o.Requirements[3]
+	for server, own := range []string{"#4 #5 #6", "#7 #8 #9", "#10 #11 #12"} {
+		shown := failed.Servers[server].Ledger
+		got := fmt.Sprint(shown.Start, shown.Blocks[:2], len(shown.Blocks) <= maxBlocks)
+		if !strings.HasSuffix(got, "] false} {1 ["+own+"] true}] true") || shown.Start != 0 {
+			t.Errorf("server %d shows %s", server, got)
+		}
+
+		isSent := func(event string) bool { return strings.HasSuffix(event, fmt.Sprint(own, " to server ", server)) }
+		if !slices.ContainsFunc(failed.Story, isSent) {
+			t.Errorf("the story does not say that server %d got %s: %q", server, own, failed.Story)
+		}
+	}
+}
+
+func TestCheckByURL(t *testing.T) {
+	for defect, want := range map[defect]string{"": "+++++", newTime: "+-bbb", overdraws: "++++-", neverListens: "?????"} {
+		m := &model{defect: defect}
+		for server := range Servers {
+			m.Start(server)
+		}
+		m.servers[0].pool = []modelRecord{{Sender: "00000000", Receiver: "another client"}}
+
+		if o, _ := checkModel(t, m, func(o *Options, _ context.CancelFunc) { o.Control = nil }); summarize(o) != want || len(o.Notes) != 1 {
+			t.Errorf("%q: got %s, want %s: %+v", defect, summarize(o), want, o)
+		}
+	}
+}
+
+func TestInterruptionBlamesNoServer(t *testing.T) {
+	for after := time.Second / 2; ; after += time.Second {
+		o, _ := checkModel(t, &model{}, func(_ *Options, cancel context.CancelFunc) { time.AfterFunc(after, cancel) })
+
+		signs := summarize(o)
+		if strings.Trim(strings.TrimLeft(signs, "+"), "?") != "" {
+			t.Fatalf("after %v, got %s", after, signs)
+		}
+		if !strings.Contains(signs, "?") {
+			return
+		}
+	}
+}

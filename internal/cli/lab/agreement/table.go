@@ -1,0 +1,75 @@
+package agreement
+
+import (
+	"context"
+
+	"github.com/posnet/posnet/internal/cli/lab/phrase"
+	"github.com/posnet/posnet/internal/cli/testreport"
+)
+
+// The names of the requirements.
+const (
+	connect   = "connect"
+	pools     = "pools"
+	blocks    = "blocks"
+	once      = "once"
+	spend     = "spend"
+	rejoin    = "return"
+	partition = "partition"
+)
+
+type requirement struct {
+	name              string
+	description, hint phrase.Text
+	play              func(*session, context.Context) error
+
+	// follows lists the requirements whose mistakes can look like a mistake in this one. So one mistake fails one requirement.
+	follows []string
+}
+
+func (r requirement) result(l phrase.Language) testreport.Requirement {
+	return testreport.Requirement{
+		Name: r.name, Description: r.description.In(l), Extra: r.name == partition, Result: testreport.NotChecked,
+	}
+}
+
+// table returns the requirements that the options allow to check, in the order in which students should work on them.
+func table(o Options) []requirement {
+	all := []requirement{{
+		name: connect, play: (*session).playConnect,
+		description: phrase.Of("All servers start, and respond to pool and blocks."),
+		hint:        phrase.Of("Accept --port, --id, --data and --peers. Listen on 127.0.0.1, also while no peer is reachable."),
+	}, {
+		name: pools, play: (*session).playPools,
+		description: phrase.Of("A record sent to one server appears once in each pool."),
+		hint:        phrase.Of("Pass each new record on to the peers, and show it in the pool of every server."),
+	}, {
+		name: blocks, play: (*session).playBlocks, follows: []string{pools},
+		description: phrase.Of("Three records, each sent to another server, end in one block that all return."),
+		hint:        phrase.Of("Count the records of peers toward the three, and pass each new block on unchanged."),
+	}, {
+		name: once, play: (*session).playOnce, follows: []string{pools},
+		description: phrase.Of("After simultaneous merges, the chains are equal, and have each record once."),
+		hint: phrase.Of("Two servers can build at the same moment. Adopt the longer chain, and give equally long " +
+			"ones a fixed order. Or let only one server build."),
+	}, {
+		name: spend, play: (*session).playSpend, follows: []string{pools, once},
+		description: phrase.Of("An account pays all it has at two servers at once, and only one payment stays."),
+		hint:        phrase.Of("After each new block, drop the records that their sender can no longer pay, on every server."),
+	}}
+
+	if o.Control == nil {
+		return all
+	}
+
+	return append(all, requirement{
+		name: rejoin, play: (*session).playReturn, follows: []string{pools, once},
+		description: phrase.Of("Each server restarts without its data, and gets the whole chain and later blocks."),
+		hint: phrase.Of("Exchange the chains whenever a connection opens, also with a leader, and never adopt a " +
+			"shorter one. Connect again after every failure."),
+	}, requirement{
+		name: partition, play: (*session).playPartition, follows: []string{pools, once, rejoin},
+		description: phrase.Of("Optional: after a cut, the servers have one chain, and have lost no record."),
+		hint:        phrase.Of("Exchange chains and pools whenever a connection opens again. Respond with 202 only if you keep the record."),
+	})
+}

@@ -1,0 +1,175 @@
+package agreement
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/posnet/posnet/internal/basics/pause"
+	"github.com/posnet/posnet/internal/cli/lab/phrase"
+)
+
+const (
+	// blockSize records start the builder, which may look at the pool only every builderInterval.
+	blockSize       = 3
+	builderInterval = 3 * time.Second
+
+	pollInterval = 100 * time.Millisecond
+	// restTime is how long right views must stay the same before they count.
+	restTime = 400 * time.Millisecond
+
+	// Mints that come too early start new races, and leave new records in the pools. So the pause before them doubles
+	// from restTime to maxPause, which is twice the time that the assignment allows for passing on a record.
+	maxPause = 4 * time.Second
+	// maxNudges leaves four attempts with that pause.
+	maxNudges = 8
+	// maxTimeouts ends the wait for servers that never stop changing.
+	maxTimeouts = 6
+)
+
+// goal returns what is still wrong with readable views.
+type goal func([]view) *mistake
+
+// effectTimeout is how long right servers can need for any effect.
+func (s *session) effectTimeout() time.Duration { return builderInterval + s.options.Timeout }
+
+// watch polls the servers for one goal.
+type watch struct {
+	*session
+	goal goal
+
+	polled, changed time.Time // when the latest views were requested, and when they last differed from those before
+	mistake         *mistake
+}
+
+func (s *session) newWatch(g goal) *watch { return &watch{session: s, goal: g, changed: time.Now()} }
+
+// poll reports whether the servers have reached the goal, and are at rest.
+func (w *watch) poll(ctx context.Context) bool {
+	earlier := w.views
+	w.polled = time.Now()
+	w.observe(ctx)
+	if !slices.EqualFunc(w.views, earlier, view.isUnchanged) {
+		w.changed = time.Now()
+	}
+
+	if w.mistake = findUnreadable(w.views); w.mistake == nil {
+		w.mistake = w.goal(w.views)
+	}
+	return w.mistake == nil && w.rest() >= restTime
+}
+
+// rest returns for how long the views are known to be the same. A pause of the host after a poll does not count.
+func (w *watch) rest() time.Duration { return w.polled.Sub(w.changed) }
+
+// pause returns an error if the next poll is pointless.
+func (w *watch) pause(ctx context.Context, deadline time.Time) error {
+	if exit, hasEnded := w.findExit(); hasEnded {
+		return exit
+	}
+
+	w.options.OnWait(w.subject+": waiting for the servers to agree", max(0, time.Until(deadline)))
+	if !pause.For(ctx, pollInterval) {
+		return ctx.Err()
+	}
+	return nil
+}
+
+// await waits for a goal that the servers must reach without further records.
+func (s *session) await(ctx context.Context, timeout time.Duration, g goal) error {
+	deadline := time.Now().Add(timeout)
+
+	for w := s.newWatch(g); !w.poll(ctx); {
+		if w.mistake != nil && w.polled.After(deadline) {
+			return w.mistake
+		}
+		if w.polled.After(deadline.Add(timeout)) {
+			return restless()
+		}
+		if err := w.pause(ctx, deadline); err != nil {
+			return err
+		}
+	}
+
+	return nil
+}
+
+// settle waits until the pools are empty, and all servers have one right chain. Fewer than three records wait forever,
+// and so can chains of equal length, so it adds mints whenever the servers have stopped.
+func (s *session) settle(ctx context.Context) error {
+	deadline := time.Now().Add(maxTimeouts * s.effectTimeout())
+	nudges := 0
+
+	for w := s.newWatch(s.judgeSettled); !w.poll(ctx); {
+		next, isOfUse := chooseNudge(s.views, nudges)
+
+		switch {
+		case w.polled.After(deadline):
+			return cmp.Or(w.mistake, restless())
+		case isOfUse && w.rest() >= next.pause:
+			s.nudge(ctx, next)
+			nudges++
+			w.changed = time.Now()
+		case w.mistake != nil && w.rest() >= s.effectTimeout():
+			return w.mistake
+		}
+
+		if err := w.pause(ctx, w.changed.Add(s.effectTimeout())); err != nil {
+			return err
+		}
+	}
+
+	return nil
+}
+
+func restless() *mistake {
+	return &mistake{problem: phrase.Of("the pools or the chains keep changing, although no record is sent"), hint: duplicateHint()}
+}
+
+// nudge is a request that makes a server build a block.
+type nudge struct {
+	server, mints int
+	pause         time.Duration // for which the servers must have been at rest
+	breaksTie     bool
+}
+
+// chooseNudge fills the fullest pool. If all are empty and the chains differ, it extends the longest one. Among equal
+// servers, the turn decides.
+func chooseNudge(views []view, turn int) (n nudge, isOfUse bool) {
+	if turn == maxNudges || findUnreadable(views) != nil {
+		return nudge{}, false
+	}
+
+	n = nudge{server: turn % len(views), pause: min(restTime<<turn, maxPause)}
+	for server, v := range views {
+		best := views[n.server]
+		if cmp.Or(len(v.pool)-len(best.pool), len(v.chain)-len(best.chain)) > 0 {
+			n.server = server
+		}
+	}
+
+	waiting := len(views[n.server].pool)
+	n.mints = max(1, blockSize-waiting)
+	n.breaksTie = waiting == 0
+	if isBlockDue := waiting >= blockSize; isBlockDue {
+		n.pause += builderInterval
+	}
+
+	_, differ := firstDifference(views)
+	return n, waiting > 0 || differ
+}
+
+func (s *session) nudge(ctx context.Context, n nudge) {
+	m := s.mints(n.server, n.mints)
+	s.post(ctx, m)
+
+	switch {
+	case m.refusal != nil:
+		s.tellSent(m)
+	case n.breaksTie:
+		s.tell(phrase.Of("sent %s to server %d, to make its chain the longest", describe(m.records), m.server))
+	default:
+		s.tell(phrase.Of("sent %s to server %d, to empty its pool", describe(m.records), m.server))
+	}
+}
