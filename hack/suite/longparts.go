@@ -42,6 +42,7 @@ var searchParts = []longPart{
 	{name: "linear", args: "linear ROUNDS=30" + longTimeout},
 	{name: "defects", args: "defects RUNS=1 STOCK_RUNS=1" + longTimeout},
 	{name: "lab-mutants", args: "lab-mutants"},
+	{name: "lab-servers", args: "lab-servers RUNS=3" + longTimeout},
 	{name: "fuzz", args: "fuzz RUNS=10000"},
 	{name: "mutants", args: "mutants DIR=" + safetyRulesName + fixedSeed}, // its goal is a share of a sample
 }
