@@ -73,7 +73,10 @@ func checkServers(t *testing.T, base string, p patch, seed int) (secondResult, s
 	writeServer(t, dir, base, p)
 
 	out, errs, _ := posnetIn(t, dir, "lab", "check", "--servers=3", fmt.Sprint("--seed=", seed), "-o=json", "--", python(t), "server.py")
-	return parseResult(t, out, errs), out
+	r := parseResult(t, out, errs)
+	t.Logf("%s: %s, not met: %v", t.Name(), r.Verdict, r.with(testreport.NotMet))
+
+	return r, out
 }
 
 // forEachSeed returns when all subtests have ended.
@@ -105,15 +108,14 @@ func TestRightServers(t *testing.T) {
 	}
 }
 
-// A race can hide a mistake, which may happen in one of twenty runs. No run may blame another requirement.
+// A race can hide a mistake, or show it in another requirement. That may happen in one of twenty runs.
 func TestWrongServers(t *testing.T) {
 	suitetest.FullOnly(t, slowReason)
 	t.Parallel()
 
 	var mistakes []struct {
-		Name, Base string
-		Fails      []string
-		Patch      patch
+		Name, Base, Fails string
+		Patch             patch
 	}
 	must(t, yaml.UnmarshalStrict([]byte(read(t, "testdata/servers/mistakes.yaml")), &mistakes))
 
@@ -126,10 +128,11 @@ func TestWrongServers(t *testing.T) {
 				r, out := checkServers(t, m.Base, m.Patch, seed)
 
 				switch unmet := r.with(testreport.NotMet); {
-				case len(unmet) == 0:
+				case slices.Equal(unmet, []string{m.Fails}):
+				case len(unmet) <= 1:
 					misses <- seed
-				case len(unmet) > 1 || !slices.Contains(m.Fails, unmet[0]):
-					t.Errorf("not met: %q, want one of %q:\n%s", unmet, m.Fails, out)
+				default:
+					t.Errorf("one mistake has failed %q:\n%s", unmet, out)
 				}
 			})
 

@@ -107,7 +107,7 @@ func TestWrongArgumentsOfTheSecondLab(t *testing.T) {
 	for _, args := range []string{
 		"init --servers 2", "check --servers 2 -- true", "check --servers 0 -- true", "check --servers 3",
 		"check --servers 3 :1", "check --servers 3 :1 -- true", "check --servers 3 --span 10s -- true",
-		"check :1 :2", "check :1 :2 :1", "check :1 :2 :3 -- true", "check :1 :2 :3 :4 :5 :6 :7 :8 :9 :10 :11",
+		"check :1/ws,ws://127.0.0.1:2/ws", "check :1 :2", "check :1 :2 :1", "check :1 :2 :3 -- true", "check :1 :2 :3 :4 :5 :6 :7 :8 :9 :10 :11",
 	} {
 		if _, err := execute(t, strings.Fields(strings.ReplaceAll(args, " :", " ws://127.0.0.1:"))...); usage.ExitCode(err) != usage.ExitUsage {
 			t.Errorf("%s: got %v", args, err)

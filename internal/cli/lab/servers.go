@@ -47,6 +47,10 @@ func (f *checkFlags) checkSecondLab(urls, command []string) error {
 func parseURLs(addresses []string) (urls []*url.URL, err error) {
 	isNamed := map[string]bool{}
 	for _, address := range addresses {
+		if strings.Contains(address, ",ws") { // as in --peers; the first server alone would get the first lab's check
+			return nil, usage.Errorf("URL %.200q is a list: separate the URLs with spaces", nodeurl.Redact(address))
+		}
+
 		u, err := nodeurl.Parse(address)
 		if err != nil {
 			return nil, usage.Errorf("URL %.200q is invalid: %w", nodeurl.Redact(address), err)

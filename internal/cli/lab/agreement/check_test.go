@@ -71,9 +71,13 @@ func TestRightServersMeetAll(t *testing.T) {
 		"refuses at first":   {func() *model { return &model{isWarming: true} }, time.Minute},
 	} {
 		for seed := range uint64(Servers) {
-			o, elapsed := checkModel(t, tt.newModel(), func(o *Options, _ context.CancelFunc) { o.Seed = seed })
+			m := tt.newModel()
+			o, elapsed := checkModel(t, m, func(o *Options, _ context.CancelFunc) { o.Seed = seed })
 			if summarize(o) != "+++++++" || elapsed > tt.limit {
 				t.Errorf("%s, seed %d: after %v, got %+v", name, seed, elapsed, o)
+			}
+			if m.starts != [Servers]int{3, 3, 3} {
+				t.Errorf("%s, seed %d: the servers have started %v times", name, seed, m.starts)
 			}
 		}
 	}
@@ -92,6 +96,8 @@ func TestOneMistakeFailsOneRequirement(t *testing.T) {
 		neverAdopts:  {"+++-b+b", "block 1 is [#4 #5 #6] on server 0, but [#7 #8 #9] on server 1"},
 		losesRecords: {"+++-b+b", "has accepted"},
 		repeats:      {"+++-b++", "more than once"},
+		failsBatches: {"+++-+++", "500"},
+		keepsRefused: {"+++-+++", "has refused"},
 		overdraws:    {"++++-++", "both"},
 		keepsRival:   {"++++-++", "keeps"},
 		crashes:      {"++++-++", "exit status 1"},
@@ -112,6 +118,14 @@ func TestOneMistakeFailsOneRequirement(t *testing.T) {
 				t.Errorf("%s: got %+v, want a reason with %q", defect, r, tt.quoted)
 			}
 		}
+	}
+}
+
+func TestBuildersThatPollMakeRivalBlocks(t *testing.T) {
+	o, _ := checkModel(t, &model{defect: losesRecords, buildInterval: builderInterval}, nil)
+
+	if got := summarize(o); !strings.HasPrefix(got, "+++-") {
+		t.Errorf("got %s", got)
 	}
 }
 

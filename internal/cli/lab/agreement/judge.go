@@ -28,6 +28,7 @@ type record struct {
 	server int // to which it was sent
 
 	isAccepted bool
+	isRefused  bool    // with status 503. After status 400, a server may keep a part of the request.
 	rival      *record // pays the same tokens; nil: this is a mint
 }
 
@@ -161,6 +162,9 @@ func (l *ledger) judgeSettled(views []view) *mistake {
 			return &mistake{problem: phrase.Of("the chain has %s more than once", r.name), hint: hint}
 		case !r.Compare(shown[0]).IsEmpty():
 			return &mistake{problem: phrase.Of("%s in the chain: %v", r.name, r.Compare(shown[0])), hint: unchangedHint()}
+		case r.isRefused:
+			hint := phrase.Of("Respond with 503 only if you do not keep the records, and no peer has got them.")
+			return &mistake{problem: phrase.Of("server %d has refused %s, but the chain has it", r.server, r.name), hint: hint}
 		case r.rival != nil && len(copies(r.rival, packed)) > 0:
 			hint := phrase.Of("Check each payment when you build a block, also one from a peer. Count the new block's earlier records, too.")
 			return &mistake{problem: phrase.Of("the chain has both %s and %s", r.name, r.rival.name), hint: hint}

@@ -31,6 +31,8 @@ const (
 	noCatchUp    defect = "a restarted server waits for a block"
 	noReconnect  defect = "a cut never ends"
 	refuses      defect = "each merge is refused"
+	failsBatches defect = "a follower fails at two records"
+	keepsRefused defect = "a follower keeps what it refuses"
 	neverRests   defect = "blocks are built without records"
 	crashes      defect = "a server ends at a payment"
 	sharesData   defect = "a cut has no effect"
@@ -61,6 +63,7 @@ type model struct {
 
 	mu      sync.Mutex
 	servers [Servers]modelServer
+	starts  [Servers]int
 	clock   int
 	isApart bool
 }
@@ -204,6 +207,11 @@ func (m *model) respond(index int, text string) (any, error) {
 		return map[string]any{"status": 503}, nil
 	}
 
+	isFollowersPair := index > 0 && len(request.Args.Pool) == 2
+	if m.defect == failsBatches && isFollowersPair {
+		return map[string]any{"status": 500}, nil
+	}
+
 	for _, r := range request.Args.Pool {
 		m.clock++
 		r.Time = m.clock
@@ -217,6 +225,9 @@ func (m *model) respond(index int, text string) (any, error) {
 	if m.buildInterval == 0 {
 		m.build(s)
 	}
+	if m.defect == keepsRefused && isFollowersPair {
+		return map[string]any{"status": 503}, nil
+	}
 	return map[string]any{"status": 202}, nil
 }
 
@@ -228,6 +239,7 @@ func (m *model) locked(change func()) {
 
 func (m *model) Start(server int) error {
 	m.locked(func() {
+		m.starts[server]++
 		started := modelServer{isUp: m.defect != neverListens || server != 1, isFresh: true}
 		if m.defect == keepsData {
 			started.chain = m.servers[server].chain

@@ -10,7 +10,7 @@ import (
 
 // The limits of what a report shows of each server.
 const (
-	maxBlocks      = 8
+	maxBlocks      = 6
 	maxOutputLines = 8
 )
 

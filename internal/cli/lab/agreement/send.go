@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 
@@ -17,8 +18,10 @@ import (
 )
 
 const (
-	// holdTime is the longest delay of the messages between the servers. The assignment announces a second.
-	holdTime = 700 * time.Millisecond
+	// soloTime is how long a server gets to respond to a merge without its peers. After that, it counts as waiting for them.
+	soloTime = 700 * time.Millisecond
+	// maxApartTime is how long the check keeps the servers apart, so that each builder runs.
+	maxApartTime = builderInterval + 500*time.Millisecond
 	// retryDelay follows a refusal. It is the time in which a server must reconnect.
 	retryDelay = time.Second
 )
@@ -51,9 +54,9 @@ func (s *session) add(m *merge, name, sender string, amount int) *record {
 	return r
 }
 
-// post sends a request on its own connection, because its response can wait for a peer.
+// post sends a request on its own connection, because its response can wait for a peer, even for a whole cut.
 func (s *session) post(ctx context.Context, m *merge) {
-	client := s.newClient(m.server, s.options.Timeout+maxCutTime)
+	client := s.newClient(m.server, s.options.Timeout+spreadTime+2*maxApartTime)
 	defer client.Close()
 
 	records := make([]dialogue.Record, len(m.records))
@@ -65,6 +68,7 @@ func (s *session) post(ctx context.Context, m *merge) {
 	m.exchange = client.Transcript(1)
 	for _, r := range m.records {
 		r.isAccepted = m.refusal == nil
+		r.isRefused = m.hasStatus(http.StatusServiceUnavailable)
 	}
 }
 
@@ -83,12 +87,30 @@ func (s *session) postAll(ctx context.Context, merges ...*merge) <-chan struct{}
 	return done
 }
 
-// awaitBriefly gives the servers the time to respond without their peers.
-func awaitBriefly(done <-chan struct{}) {
+// awaitBriefly reports whether the servers respond without their peers.
+func awaitBriefly(done <-chan struct{}) bool {
 	select {
 	case <-done:
-	case <-time.After(holdTime):
+		return true
+	case <-time.After(soloTime):
+		return false
 	}
+}
+
+func (m *merge) hasStatus(status int) bool { return m.refusal != nil && m.refusal.Status == status }
+
+// judgeResponses allows status 503 from a server without its peers, and 400 for a payment whose rival was first.
+func judgeResponses(merges ...*merge) error {
+	for _, m := range merges {
+		hasRival := slices.ContainsFunc(m.records, func(r *record) bool { return r.rival != nil })
+		isAllowed := m.hasStatus(http.StatusServiceUnavailable) || (hasRival && m.hasStatus(http.StatusBadRequest))
+
+		if m.refusal != nil && !isAllowed {
+			return m.mistake()
+		}
+	}
+
+	return nil
 }
 
 func (s *session) tellSent(merges ...*merge) {
@@ -120,7 +142,7 @@ func (s *session) deliver(ctx context.Context, server, count int) ([]*record, er
 			s.tellSent(m)
 			return m.records, nil
 		}
-		if m.refusal.Status != http.StatusServiceUnavailable || isLate || !pause.For(ctx, retryDelay) {
+		if !m.hasStatus(http.StatusServiceUnavailable) || isLate || !pause.For(ctx, retryDelay) {
 			return nil, m.mistake()
 		}
 	}
@@ -135,17 +157,41 @@ func (s *session) race(ctx context.Context, merges ...*merge) error {
 	} else {
 		release := control.Hold()
 		done := s.postAll(ctx, merges...)
-		awaitBriefly(done)
+		if awaitBriefly(done) {
+			s.awaitOwnBlocks(ctx, merges)
+		}
 		release()
 		<-done
 		s.tell(phrase.Of("while the messages between the servers were delayed:"))
 	}
 	s.tellSent(merges...)
 
-	for _, m := range merges {
-		if m.refusal == nil {
-			return nil
-		}
+	if !slices.ContainsFunc(merges, func(m *merge) bool { return m.refusal == nil }) {
+		return merges[0].mistake()
 	}
-	return merges[0].mistake()
+	return judgeResponses(merges...)
+}
+
+// awaitOwnBlocks gives each server that has got three records the time to build their block, because its builder may poll.
+// The servers must be apart, so a follower never does.
+func (s *session) awaitOwnBlocks(ctx context.Context, merges []*merge) {
+	isDue := func(m *merge) bool {
+		return len(m.records) >= blockSize && len(copies(m.records[0], s.views[m.server].packed())) == 0
+	}
+
+	for deadline := time.Now().Add(maxApartTime); slices.ContainsFunc(merges, isDue) && time.Now().Before(deadline); {
+		if !pause.For(ctx, pollInterval) {
+			return
+		}
+		s.observeApart(ctx)
+	}
+}
+
+// observeApart does not wait long for a server that asks its peers before it responds.
+func (s *session) observeApart(ctx context.Context) {
+	for server, client := range s.clients {
+		reading, cancel := context.WithTimeout(ctx, soloTime)
+		s.views[server] = read(reading, client, s.firstBlock)
+		cancel()
+	}
 }

@@ -52,7 +52,10 @@ func (s *session) closeClients() {
 
 // at returns the server that has a role. The seed rotates the roles.
 func (s *session) at(role int) int {
-	return int((uint64(role) + s.options.Seed - 1) % uint64(s.options.Servers))
+	count := s.options.Servers
+	offset := int(s.options.Seed%uint64(count)) + count - 1 // none for the default seed, 1
+
+	return (role + offset) % count
 }
 
 func (s *session) begin(subject string) {
@@ -174,8 +177,11 @@ func (s *session) findExit() (_ *mistake, ok bool) {
 
 	for server := range s.clients {
 		if failure := s.options.Control.Failure(server); !failure.IsEmpty() {
-			hint := phrase.Of("Look for the cause in the server's output.")
-			return &mistake{problem: phrase.Of("server %d: %v", server, failure), hint: hint}, true
+			exit := &mistake{problem: phrase.Of("server %d: %v", server, failure)}
+			if s.subject != connect { // whose own hint names the new arguments
+				exit.hint = phrase.Of("Look for the cause in the server's output.")
+			}
+			return exit, true
 		}
 	}
 	return nil, false

@@ -12,16 +12,8 @@ import (
 
 // Each step begins and ends with settled servers. Only pools leaves its two records to blocks.
 
-const (
-	// spreadTime is how long the assignment allows for passing on a record.
-	spreadTime = 2 * time.Second
-
-	// A cut lasts long enough for a record to cross in another way, and for each builder to run.
-	minCutTime = spreadTime
-	maxCutTime = builderInterval + time.Second
-	// cutReadTimeout ends the poll of a server that waits for its peers.
-	cutReadTimeout = time.Second
-)
+// spreadTime is how long the assignment allows for passing on a record.
+const spreadTime = 2 * time.Second
 
 func (s *session) playConnect(ctx context.Context) error {
 	if s.options.Control != nil {
@@ -191,7 +183,10 @@ func (s *session) playPartition(ctx context.Context) error {
 
 	rivals := s.mintsForAll(blockSize)
 	rivalsDone := s.postAll(ctx, rivals...)
-	crossing := s.watchCut(ctx)
+	pause.For(ctx, spreadTime) // in which a record could cross in another way
+	s.awaitOwnBlocks(ctx, rivals)
+	s.observeApart(ctx)
+	crossed, server, hasCrossed := findCrossing(s.views, s.records)
 
 	later := []*merge{s.mints(s.at(1), blockSize), s.mints(s.at(2), 1)}
 	laterDone := s.postAll(ctx, later...)
@@ -200,37 +195,18 @@ func (s *session) playPartition(ctx context.Context) error {
 	heal()
 	<-rivalsDone
 	<-laterDone
-	if crossing != nil {
-		return crossing
+	if hasCrossed {
+		return bypassError{phrase.Of("a record has got from server %d to server %d although all links were cut: "+
+			"share no storage, and connect only to the addresses in --peers", crossed.server, server)}
 	}
 
-	s.tellSent(append(rivals, later...)...)
+	all := slices.Concat(rivals, later)
+	s.tellSent(all...)
+	if err := judgeResponses(all...); err != nil {
+		return err
+	}
+
 	s.tell(phrase.Of("restored the links"))
 	s.options.Control.AwaitLinks(ctx)
-
 	return s.settle(ctx)
-}
-
-// watchCut waits until each server has built a block, or has had the time for that.
-func (s *session) watchCut(ctx context.Context) error {
-	isIdle := func(v view) bool { return len(v.packed()) == 0 }
-
-	for start := time.Now(); pause.For(ctx, pollInterval); {
-		elapsed := time.Since(start)
-		for server, client := range s.clients {
-			reading, cancel := context.WithTimeout(ctx, cutReadTimeout)
-			s.views[server] = read(reading, client, s.firstBlock)
-			cancel()
-		}
-
-		if r, server, ok := findCrossing(s.views, s.records); ok {
-			return bypassError{phrase.Of("a record has got from server %d to server %d although all links were cut: "+
-				"share no storage, and connect only to the addresses in --peers", r.server, server)}
-		}
-		if elapsed >= maxCutTime || (elapsed >= minCutTime && !slices.ContainsFunc(s.views, isIdle)) {
-			break
-		}
-	}
-
-	return nil
 }

@@ -99,17 +99,22 @@ func (s *session) await(ctx context.Context, timeout time.Duration, g goal) erro
 // and so can chains of equal length, so it adds mints whenever the servers have stopped.
 func (s *session) settle(ctx context.Context) error {
 	deadline := time.Now().Add(maxTimeouts * s.effectTimeout())
-	nudges := 0
+	var nudges []*merge
+	defer func() { s.tellNudges(nudges) }()
 
 	for w := s.newWatch(s.judgeSettled); !w.poll(ctx); {
-		next, isOfUse := chooseNudge(s.views, nudges)
+		next, isOfUse := chooseNudge(s.views, len(nudges))
 
 		switch {
 		case w.polled.After(deadline):
 			return cmp.Or(w.mistake, restless())
 		case isOfUse && w.rest() >= next.pause:
-			s.nudge(ctx, next)
-			nudges++
+			m := s.mints(next.server, next.mints)
+			s.post(ctx, m)
+			nudges = append(nudges, m)
+			if err := judgeResponses(m); err != nil {
+				return err
+			}
 			w.changed = time.Now()
 		case w.mistake != nil && w.rest() >= s.effectTimeout():
 			return w.mistake
@@ -131,7 +136,6 @@ func restless() *mistake {
 type nudge struct {
 	server, mints int
 	pause         time.Duration // for which the servers must have been at rest
-	breaksTie     bool
 }
 
 // chooseNudge fills the fullest pool. If all are empty and the chains differ, it extends the longest one. Among equal
@@ -151,7 +155,6 @@ func chooseNudge(views []view, turn int) (n nudge, isOfUse bool) {
 
 	waiting := len(views[n.server].pool)
 	n.mints = max(1, blockSize-waiting)
-	n.breaksTie = waiting == 0
 	if isBlockDue := waiting >= blockSize; isBlockDue {
 		n.pause += builderInterval
 	}
@@ -160,16 +163,20 @@ func chooseNudge(views []view, turn int) (n nudge, isOfUse bool) {
 	return n, waiting > 0 || differ
 }
 
-func (s *session) nudge(ctx context.Context, n nudge) {
-	m := s.mints(n.server, n.mints)
-	s.post(ctx, m)
+// tellNudges sums up the requests of one wait, so that they do not bury the story.
+func (s *session) tellNudges(nudges []*merge) {
+	if len(nudges) == 0 {
+		return
+	}
 
-	switch {
-	case m.refusal != nil:
-		s.tellSent(m)
-	case n.breaksTie:
-		s.tell(phrase.Of("sent %s to server %d, to make its chain the longest", describe(m.records), m.server))
-	default:
-		s.tell(phrase.Of("sent %s to server %d, to empty its pool", describe(m.records), m.server))
+	first, last := nudges[0].records[0], nudges[len(nudges)-1].records
+	names := first.name
+	if end := last[len(last)-1]; end != first {
+		names += "…" + end.name
+	}
+	s.tell(phrase.Of("added %s, to empty the pools and to break ties", names))
+
+	if i := slices.IndexFunc(nudges, func(m *merge) bool { return m.refusal != nil }); i >= 0 {
+		s.tellSent(nudges[i])
 	}
 }

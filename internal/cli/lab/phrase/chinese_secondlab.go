@@ -85,6 +85,11 @@ var secondLab = [][2]string{
 		"Return the records of an abandoned block to the pool. When you adopt a chain, keep the records that it lacks.",
 		"请把被放弃的区块中的记录放回记录池。采用另一条链时，请保留它所缺少的记录。",
 	},
+	{"server %d has refused %s, but the chain has it", "服务器 %d 拒绝了 %s，链中却有它"},
+	{
+		"Respond with 503 only if you do not keep the records, and no peer has got them.",
+		"只有在不保留这些记录、对等服务器也没有收到它们时，才能返回 503。",
+	},
 	{"server %d", "服务器 %d"},
 	{"server %d: %v", "服务器 %d：%v"},
 	{
@@ -133,11 +138,7 @@ var secondLab = [][2]string{
 	{"#7 stands for the record with the amount 7", "#7 表示金额为 7 的记录"},
 	{"sent %s to server %d", "把 %s 发给了服务器 %d"},
 	{"sent %s to server %d, without success: %v", "把 %s 发给了服务器 %d，但没有成功：%v"},
-	{"sent %s to server %d, to empty its pool", "把 %s 发给了服务器 %d，以清空它的记录池"},
-	{
-		"sent %s to server %d, to make its chain the longest",
-		"把 %s 发给了服务器 %d，使它的链成为最长的链",
-	},
+	{"added %s, to empty the pools and to break ties", "补充了 %s，以清空记录池并打破平局"},
 	{"at the same time:", "同时："},
 	{"while the messages between the servers were delayed:", "在服务器之间的消息被延迟期间："},
 	{"%s and %s each pay all tokens that %s has minted", "%s 和 %s 各自支付 %s 铸造的全部代币"},
