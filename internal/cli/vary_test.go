@@ -153,6 +153,7 @@ func TestInvalidExperimentRunsNothing(t *testing.T) {
 		"--vary=builder.when=[true":                            "[true",
 		"--vary=builder.when=true --vary=builder=[{}]":         "builder.when",
 		"--vary=validators.alcie.stake=1,2":                    "alcie",
+		"--vary=validators=[[{name:alcie}]]":                   "validators.alice",
 		"--vary=validators.alice=1":                            "validators.alice",
 		"--vary=validators.alice.stake=1,-1":                   "-1",
 		"--vary=validators.alice.stake=1,010":                  "010",

@@ -12,6 +12,9 @@ import (
 	"github.com/posnet/posnet/internal/basics/printable"
 )
 
+// ErrNoField is the error for a path with an unknown name.
+var ErrNoField = errors.New("no field")
+
 // Setting is a value for one field of a network's spec.
 type Setting struct {
 	// Path selects the items of a list by their names, as in validators.alice.stake.
@@ -53,7 +56,8 @@ func (s Setting) addTo(node *yaml.Node) error {
 			node = fieldValue(node, name)
 			field = field.child(name)
 		case len(field.Properties) > 0:
-			return fmt.Errorf("%s has no field %.64q: use %s", parent, name, strings.Join(slices.Sorted(maps.Keys(field.Properties)), ", "))
+			known := strings.Join(slices.Sorted(maps.Keys(field.Properties)), ", ")
+			return fmt.Errorf("%s has %w %.64q: use %s", parent, ErrNoField, name, known)
 		default:
 			return fmt.Errorf("%s has no field %.64q: it is %s", parent, name, field.describe())
 		}
@@ -143,7 +147,8 @@ func parseValue(text string) (*yaml.Node, error) {
 
 	values := lists["values"]
 	if isOneValue := err == nil && len(lists) == 1 && len(values) == 1; !isOneValue || hasMarkup(&values[0]) {
-		return nil, fmt.Errorf("YAML does not read %.200q as it is written: put texts with punctuation in double quotes", text)
+		return nil, fmt.Errorf("YAML does not read %.200q as it is written: "+
+			"close each bracket, and put texts with punctuation in double quotes", text)
 	}
 	return &values[0], nil
 }

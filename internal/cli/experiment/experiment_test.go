@@ -77,6 +77,19 @@ func TestTableSummarizesTheSeeds(t *testing.T) {
 	}
 }
 
+func TestStepsOfUnequalLengthShowIt(t *testing.T) {
+	short, long := measured("a", 5, nil), measured("a", 9, nil)
+	short.Seconds = 2.1
+	long.Seconds = 20
+
+	e := &Experiment{Factors: []Factor{{Name: "x"}}, Seeds: 1, Combinations: []Combination{
+		{Levels: Levels{"short"}, Runs: []Run{passedRun(short)}}, {Levels: Levels{"long"}, Runs: []Run{passedRun(long)}},
+	}}
+	if got, want := cellsOf(e.Table()), []string{"short | a | Passed | 2.1 | 5", "long | a | Passed | 20.0 | 9"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestWinsCountReplicasAndAllSeeds(t *testing.T) {
 	run := func(stake, won map[string]int64) Run {
 		return passedRun(Row{Step: "a", Stake: stake, Won: won, isMeasured: true})
@@ -99,7 +112,7 @@ func TestWinsCountReplicasAndAllSeeds(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 
-	e.Combinations[0].Validators = e.Combinations[1].Validators
+	e.Combinations[0] = e.Combinations[1]
 	if got := cellsOf(e.Wins()); len(got) > 0 {
 		t.Errorf("with equal stakes, got %q", got)
 	}

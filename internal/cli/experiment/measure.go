@@ -2,6 +2,7 @@ package experiment
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -18,12 +19,17 @@ type sample struct {
 // measure is a number that tables and charts compare.
 type measure struct {
 	header, title string
+	decimals      int
 	isShare       bool
 	of            func(*Combination, Row) (sample, bool)
 }
 
 var blocks = measure{header: "BLOCKS", title: "Blocks", of: func(_ *Combination, r Row) (sample, bool) {
 	return sample{value: float64(r.Blocks)}, r.isMeasured
+}}
+
+var seconds = measure{header: "SECONDS", title: "Length of the step, in s", decimals: 1, of: func(_ *Combination, r Row) (sample, bool) {
+	return sample{value: r.Seconds}, r.isMeasured
 }}
 
 var loadMeasures = []measure{
@@ -50,28 +56,44 @@ func loadMeasure(header, title string, of func(*Load) (sample, bool)) measure {
 	}}
 }
 
-// measures returns those of the load only if there is one.
+// measures has the length of the steps if that varies, because counts then cover different times. It has the measures of
+// the load if there is one.
 func (e *Experiment) measures() []measure {
+	var hasLoad, lengthVaries bool
+	lengths := map[int]float64{} // by step
+
 	for _, c := range e.Combinations {
 		for _, run := range c.Runs {
-			if slices.ContainsFunc(run.Rows, func(r Row) bool { return r.Load != nil }) {
-				return append([]measure{blocks}, loadMeasures...)
+			for step, row := range run.Rows {
+				hasLoad = hasLoad || row.Load != nil
+				if row.isMeasured && !row.isFinal {
+					other, isKnown := lengths[step]
+					lengthVaries = lengthVaries || (isKnown && other != row.Seconds)
+					lengths[step] = row.Seconds
+				}
 			}
 		}
 	}
 
-	return []measure{blocks}
+	all := []measure{blocks}
+	if lengthVaries {
+		all = []measure{seconds, blocks}
+	}
+	if hasLoad {
+		all = append(all, loadMeasures...)
+	}
+	return all
 }
 
 // stakeShare is the percentage of the stake that an entry of spec.validators has, with its replicas.
 func stakeShare(entry string) measure {
-	return measure{isShare: true, of: func(c *Combination, r Row) (sample, bool) { return c.share(entry, r.Stake) }}
+	return measure{decimals: 1, isShare: true, of: func(c *Combination, r Row) (sample, bool) { return c.share(entry, r.Stake) }}
 }
 
 // winShare is the percentage of the blocks that it has won.
 func winShare(entry string) measure {
 	return measure{
-		title: fmt.Sprintf("Blocks won by %s, in %%", entry), isShare: true,
+		title: fmt.Sprintf("Blocks won by %s, in %%", entry), decimals: 1, isShare: true,
 		of: func(c *Combination, r Row) (sample, bool) { return c.share(entry, r.Won) },
 	}
 }
@@ -93,21 +115,25 @@ func (c *Combination) share(entry string, counts map[string]int64) (sample, bool
 	return sample{value: 100 * own / total, total: total}, total > 0
 }
 
-// rivals returns the entries of spec.validators if their stakes or replicas vary. A single entry wins all blocks, so
-// it has no rival.
+// rivals returns the entries of spec.validators if the stakes vary, whether by a setting, an edit or rewards. A single
+// entry wins all blocks, so it has no rival.
 func (e *Experiment) rivals() []string {
-	isAlike := func(a, b v1alpha1.Validator) bool {
-		return a.Name == b.Name && a.Stake == b.Stake && replicas(a) == replicas(b)
-	}
-
 	var names []string
+	var first map[string]int64
 	varies := false
+
 	for _, c := range e.Combinations {
-		varies = varies || !slices.EqualFunc(c.Validators, e.Combinations[0].Validators, isAlike)
 		for _, v := range c.Validators {
 			if !slices.Contains(names, v.Name) {
 				names = append(names, v.Name)
 			}
+		}
+
+		for _, row := range c.steps() {
+			if first == nil {
+				first = row.Stake
+			}
+			varies = varies || (!row.isFinal && !maps.Equal(row.Stake, first))
 		}
 	}
 
@@ -115,13 +141,6 @@ func (e *Experiment) rivals() []string {
 		return nil
 	}
 	return names
-}
-
-func replicas(v v1alpha1.Validator) int32 {
-	if v.Replicas == nil {
-		return 1
-	}
-	return *v.Replicas
 }
 
 // spread summarizes a measure over the seeds. Its center is the median, and a lower bound if one sample is. A share

@@ -128,12 +128,7 @@ func (c *Combination) cell(m measure, step int) string {
 		return noValue
 	}
 
-	decimals := 0
-	if m.isShare {
-		decimals = 1
-	}
-
-	format := func(v float64) string { return strconv.FormatFloat(v, 'f', decimals, 64) }
+	format := func(v float64) string { return strconv.FormatFloat(v, 'f', m.decimals, 64) }
 	text := format(s.center)
 	if s.isLowerBound {
 		text = lowerBoundMark + text
@@ -188,7 +183,7 @@ func (e *Experiment) Wins() Table {
 		}
 	}
 
-	t.Legend = []string{"Percent of the stake -> percent of the blocks won, with replicas, in all seeds together."}
+	t.Legend = []string{"Percent of the stake at the step's end -> percent of its blocks, with replicas, in all seeds together."}
 	return t
 }
 

@@ -123,13 +123,16 @@ func (s *sweep) run(ctx context.Context) error {
 		s.progress.Print("test %s: network %s, %s", first.test.Name, first.network.Name, count)
 	}
 
-	for i := range s.runs {
-		group.Go(func() error {
-			if ctx.Err() == nil {
-				runOne(ctx, i)
-			}
-			return nil
-		})
+	// Each combination gets its first seed first, so that an interrupted experiment still has something to compare.
+	for seed := range s.seeds {
+		for variant := range s.variants {
+			group.Go(func() error {
+				if ctx.Err() == nil {
+					runOne(ctx, variant*s.seeds+seed)
+				}
+				return nil
+			})
+		}
 	}
 	_ = group.Wait() // an error is the verdict of its run
 

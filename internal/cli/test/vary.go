@@ -101,6 +101,8 @@ func (f *testFlags) checkName(name string, earlier []experiment.Factor) error {
 		return errors.New("--latency sets the same: remove it")
 	case name == rateName && f.hasRateFlag:
 		return errors.New("--rate sets the same: remove it")
+	case name == "validators": // a list would add to the validators, and its row would seem to name all of them
+		return errors.New("select one entry, as in validators.alice.stake or validators.alice.replicas")
 	case slices.Contains(clusterFields, fieldOf(name)):
 		return errors.New("only a cluster uses this field")
 	}
@@ -147,6 +149,9 @@ func (f *testFlags) with(factors []experiment.Factor, levels experiment.Levels) 
 	}
 
 	spec, err := manifest.EditOf(variant.settings)
+	if errors.Is(err, manifest.ErrNoField) {
+		return nil, fmt.Errorf("%w; outside the network's spec, you can vary only %s and %s", err, latencyName, rateName)
+	}
 	if err != nil {
 		return nil, err
 	}
