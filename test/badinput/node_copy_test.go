@@ -132,7 +132,7 @@ var normalizations = []struct {
 	{regexp.MustCompile(`[0-9]+ \(disk\) != [0-9]+ \(MANIFEST\)`), "N (disk) != N (MANIFEST)"},
 	{regexp.MustCompile(`\b0000[0-9]{2}\b`), "N"}, // of a file of Pebble
 	{regexp.MustCompile(`ends with block [0-9]+`), "ends with block N"},
-	{regexp.MustCompile(`, not [0-9a-f]{8}:`), ", not ID:"},
+	{regexp.MustCompile(`of network [0-9a-f]{8}:`), "of network ID:"},
 }
 
 // normalize replaces text that differs between runs.

@@ -328,7 +328,9 @@ func checkPeerKeyMismatch(t *testing.T, p *processes.Process) {
 	if err := p.Start(); err != nil {
 		t.Fatal(err)
 	}
-	awaitLog(t, p, "cannot connect to peer", "dialed key "+wrong.Peers[0].Key.Short()+", but reached key "+real.Short())
+	own := seededKeys(p.Name).Sign.Public()
+	mismatch := fmt.Sprintf("key %s has dialed key %s, but reached key %s", own.Short(), wrong.Peers[0].Key.Short(), real.Short())
+	awaitLog(t, p, "cannot connect to peer", mismatch)
 	if err := p.Stop(); err != nil {
 		t.Error(err)
 	}
