@@ -21,7 +21,7 @@ for _ in $(seq "${ORDERS:-5}"); do
   "$@" -test.shuffle=on || status=$?
 done
 
-if grep -qF posnet/test/kubetest "$1"; then
+if grep -qF posnet/internal/testkits/kubetest "$1"; then
   names=$("$1" -test.list '^Test')
   for name in $names; do
     "$@" -test.run "^$name\$" || status=$?
