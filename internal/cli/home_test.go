@@ -15,6 +15,6 @@ func TestPathFlagsExpandHome(t *testing.T) {
 
 		flagtest.CheckHomePaths(t, root, "account", "allowed-hosts", "context", "cursor", "data", "from", "host", "image", "kind", "lang",
 			"log-level", "name", "namespace", "network", "output", "ready-line", "remove", "sample", "spec", "to", "trust", "until", "url",
-			"validator")
+			"validator", "vary")
 	}
 }

@@ -104,6 +104,14 @@ var limitChecks = map[string][]limitCheck{
 		declares("internal/cli/lab/dialogue/response.go", "maxResponseBytes ="),
 		declares("internal/cli/lab/dialogue/response.go", "maxValues ="),
 	},
+	"servers of the [second lab]": {
+		declares("internal/cli/lab/servers.go", "maxURLs ="),
+		declares("internal/cli/lab/server/links.go", "maxConnections ="),
+	},
+	"[experiment]": {
+		declares("internal/cli/test/vary.go", "maxCombinations ="),
+		declares("internal/cli/test/results.go", "maxReportedSeeds ="),
+	},
 	"all files of `call -f`": {
 		refuses("more than %d bytes", requests(func(n int) []string { return []string{"{}", "{}" + strings.Repeat(" ", n-4)} })),
 		refuses("more than %d requests", requests(func(n int) []string { return []string{"{}", strings.Repeat("{}", n-1)} })),

@@ -152,6 +152,7 @@ func (e yamlEntrance) run(t *testing.T, spec string) (out, warnings, failure str
 var yamlDecoders = map[string]string{
 	"internal/manifest/edit.go":        "settings, whose spelling it checks",
 	"internal/manifest/kinds.go":       "manifests, whose spelling it checks",
+	"internal/manifest/setting.go":     "values of --vary, whose spelling it keeps for edit.go",
 	"internal/manifest/snapshot.go":    "snapshots, whose accounts are one string",
 	"internal/manifest/schema.go":      "the embedded CRDs",
 	"internal/cli/local/snapshot.go":   "a snapshot that it has just encoded",

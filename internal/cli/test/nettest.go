@@ -72,7 +72,7 @@ func NewTest() *cobra.Command {
 		"settings to merge into the spec of each network, in YAML or JSON; can be repeated")
 	cmd.Flags().IntVar(&f.rate, "rate", 0, "transfers per second of the load, instead of spec.load.rate of each test")
 	cmd.Flags().StringArrayVar(&f.vary, "vary", nil,
-		"NAME=VALUE,VALUE: run with each value of latency, load.rate or a path in the network's spec; can be repeated")
+		"NAME=VALUE,VALUE: run with each value of latency, load.rate or a field of the network's spec; can be repeated")
 	cmd.Flags().StringVar(&f.csv, "csv", "", "write a row for each combination, seed and step to this file")
 	cmd.Flags().StringArrayVar(&f.nodes, "node", nil, validator.ProgramFlagHelp)
 	cmd.Flags().BoolVar(&f.conformance, "conformance", false,

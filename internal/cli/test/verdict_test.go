@@ -94,7 +94,7 @@ func TestLogsAreKept(t *testing.T) {
 
 // A test resets its network, so a shared directory would lose the chain of the earlier one.
 func TestTestsOfOneNameHaveOwnDirs(t *testing.T) {
-	f := testFlags{dir: t.TempDir()}
+	f := testFlags{dir: t.TempDir(), usedDirs: map[string]bool{}}
 
 	dirs := map[string]bool{}
 	for range 3 {

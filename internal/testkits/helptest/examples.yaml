@@ -39,6 +39,8 @@ sessions:
     rows:
       - {run: posnet manual api, prints: merge}
       - {run: posnet manual lab, prints: prev_hash}
+      - {run: posnet manual lab2, prints: --peers}
+      - {run: posnet manual experiments, prints: --vary}
       - {run: posnet manual own-node, prints: --conformance}
       - {run: posnet manual nodes-by-hand, prints: posnet node --genesis}
 
