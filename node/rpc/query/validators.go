@@ -53,14 +53,14 @@ func (r *Reader) ValidatorSetChanges(_ context.Context, from uint64, limit int) 
 // Validators returns the validators of a height with their current state. Height 0 stands for the next
 // one, which also includes the validators that join after it.
 func (r *Reader) Validators(ctx context.Context, height uint64) (message.Validators, error) {
+	head := r.head() // once, or a block in between would hide a validator that joins
 	if height == 0 {
-		height = r.Head() + 1
+		height = head.Next.Height
 	}
 	set, err := r.ValidatorSet(ctx, height)
 	if err != nil {
 		return message.Validators{}, err
 	}
-	head := r.head()
 	newest, list := head.Next.NextValidators, set.List()
 	if height == head.Next.Height {
 		for _, v := range newest.List() {
