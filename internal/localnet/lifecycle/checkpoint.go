@@ -23,9 +23,16 @@ func (m *CheckpointMoment) Observe(statuses map[string]*message.Status) {
 	m.PendingRecords = 0
 	m.NotVoting = nil
 
+	var height uint64
+	for _, s := range statuses {
+		height = max(height, s.Height)
+	}
+
 	for _, name := range slices.Sorted(maps.Keys(statuses)) {
 		s := statuses[name]
-		m.PendingRecords = max(m.PendingRecords, s.PoolSize+s.PoolQueued)
+		if s.Height == height { // a node that lags still holds the records of the newest block
+			m.PendingRecords = max(m.PendingRecords, s.PoolSize+s.PoolQueued)
+		}
 		if !s.Voting {
 			m.NotVoting = append(m.NotVoting, name)
 		}

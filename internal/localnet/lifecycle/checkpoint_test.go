@@ -36,6 +36,19 @@ func TestMomentHasOnlyTheLastStatuses(t *testing.T) {
 	}
 }
 
+func TestPoolOfALaggingNodeDoesNotCount(t *testing.T) {
+	var m CheckpointMoment
+	m.Observe(map[string]*message.Status{
+		"alice": {Height: 4, PoolSize: 3},
+		"bob":   {Height: 5, PoolSize: 1},
+		"carol": {Height: 4, PoolSize: 3},
+	})
+
+	if m.PendingRecords != 1 {
+		t.Errorf("%d records wait, want the one that block 5 has left", m.PendingRecords)
+	}
+}
+
 func TestWarningsOfCheckpoint(t *testing.T) {
 	if got := (CheckpointMoment{}).Warnings(); len(got) > 0 {
 		t.Errorf("a quiet network has the warnings %q", got)
