@@ -68,7 +68,7 @@ For the homework, it waits for four blocks, or three if --span is more than a
 minute. Set the same span in the server and here.
 
 In the second lab, three servers keep one ledger: see "posnet manual lab2". With
---servers 3, start COMMAND three times, with --port, --id, --data and --peers.
+--servers 3, start COMMAND three times, with the arguments of that assignment.
 The check then also restarts the servers, and delays and cuts their links. With
 three or more URLs, it checks running servers as far as it can without that.
 
