@@ -93,14 +93,25 @@ export function atEnd(test, finish, { isLast = false } = {}) {
   test.signal?.addEventListener("abort", () => finishOnce().catch(() => {})); // if the hook runs, it reports errors
 }
 
+/** node:test takes the owner of a hook from the asynchronous context. At the import, that is usually the file. */
+const importScope = new AsyncResource("posnet");
+
+/** Other runners must not load it. */
+const loadNodeTest = () => createRequire(import.meta.url)("node:test");
+
+const isImportedByTest = () => importScope.runInAsyncScope(() => loadNodeTest().getTestContext()) !== undefined;
+
 /**
- * Adds a hook of node:test to the file. Without a scope of its own, it would belong to the running test or hook.
+ * Adds a hook of node:test to the file. If a test or hook has imported this module, the file is out of reach, and the
+ * running suite gets the hook.
  * @param {"after" | "beforeEach"} kind
  * @param {() => unknown} hook
  */
 export function addFileHook(kind, hook) {
-  const hooks = createRequire(import.meta.url)("node:test"); // other runners must not load it
-  new AsyncResource("posnet", { triggerAsyncId: 0 }).runInAsyncScope(() => hooks[kind](hook));
+  const nodeTest = loadNodeTest();
+
+  if (isImportedByTest()) nodeTest.getTestContext()[kind](hook);
+  else importScope.runInAsyncScope(() => nodeTest[kind](hook));
 }
 
 /** Milliseconds after the last hook of a file, in which it can declare more tests after an await. */
@@ -112,7 +123,7 @@ const gracePeriod = 10_000;
  * @param {() => void} close
  */
 export function whenForgotten(close) {
-  if (executionAsyncResource().constructor?.name !== "TestHook") return;
+  if (executionAsyncResource().constructor?.name !== "TestHook" || isImportedByTest()) return;
 
   /** @type {NodeJS.Timeout | undefined} */
   let timer;
@@ -130,10 +141,8 @@ function isWithin(test, other) {
   if (identify(test) === identify(other)) return true;
   if ("onTestFinished" in test || hasEnded(other)) return false; // Vitest has no subtests
 
-  // Before Node 20.16, the names are unknown. A subtest must never wait for its parent.
+  // A subtest must never wait for its parent.
   const [fullName, otherName] = [test, other].map((context) => Reflect.get(context, "fullName"));
-  if (otherName === undefined) return true;
-
   const ancestors = fullName.slice(0, -Reflect.get(test, "name").length); // its own name may contain the separator
   return ancestors.startsWith(`${otherName} > `);
 }

@@ -1,7 +1,7 @@
 // Replaces global names in the bundles of the npm package. Test runners fake the clock, which the nodes do not follow,
 // and Jest hides some classes. With jsdom, Jest also selects the bundle for browsers, so both bundles contain this.
 
-/** Is undefined in a browser and before Node 20.16. Bundlers do not try to resolve its argument. */
+/** Is undefined in a browser. Bundlers do not try to resolve its argument. */
 const builtin = globalThis.process?.getBuiltinModule;
 
 export const TextEncoder = globalThis.TextEncoder ?? builtin?.("node:util").TextEncoder;

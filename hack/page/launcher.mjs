@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 // The command of the package posnet-universal. It runs the program for this host.
 import { spawn } from "node:child_process";
-import { closeSync, existsSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { constants } from "node:os";
 import { fileURLToPath } from "node:url";
 
@@ -23,11 +23,7 @@ child.on("error", (/** @type {NodeJS.ErrnoException} */ { code }) => {
   const hint = code === "EACCES" ? "make that file executable with chmod +x" : "install posnet-universal again";
   fail(`cannot run ${program}: ${code}: ${hint}`);
 });
-child.on("exit", (code, signal) => {
-  // At its exit, Node.js 20 resets the terminal, and aborts if that has hung up.
-  for (const descriptor of [0, 1, 2]) closeSync(descriptor);
-  process.exit(signal ? 128 + constants.signals[signal] : code);
-});
+child.on("exit", (code, signal) => process.exit(signal ? 128 + constants.signals[signal] : code));
 
 // A terminal sends its signals to the program, too, which ignores the duplicate. On Windows, they come only from
 // the console, and kill() would end the program without a shutdown. There, the handlers only keep this process waiting.

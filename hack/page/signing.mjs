@@ -1,8 +1,7 @@
 // Signs with Node's own ed25519. The portable library would take about a third of the time of a payment.
 import { sign as signPortably } from "@noble/ed25519";
 
-/** Is undefined before Node 20.16. */
-const crypto = globalThis.process?.getBuiltinModule?.("node:crypto");
+const crypto = process.getBuiltinModule("node:crypto");
 
 /** Precedes the 32 bytes of an ed25519 key in PKCS #8 (RFC 8410). */
 const keyPrefix = Buffer.from("302e020100300506032b657004220420", "hex");
@@ -20,7 +19,7 @@ let lastKey;
  * @returns {Uint8Array}
  */
 export function sign(message, secret) {
-  const hasEd25519 = crypto !== undefined && !crypto.getFips();
+  const hasEd25519 = !crypto.getFips();
   if (!hasEd25519) return signPortably(message, secret);
 
   const encoded = Buffer.concat([keyPrefix, secret]);

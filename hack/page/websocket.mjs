@@ -1,4 +1,4 @@
-// The WebSocket of the npm package in Node, whose version 20 has no global one.
+// The WebSocket of the npm package in Node. The global one cannot end a connection whose peer hangs.
 import Socket from "ws";
 import { setTimeout } from "./globals.mjs"; // esbuild injects nothing into an injected file
 

@@ -30,8 +30,8 @@ type packageNames struct{ wheelTag, npmPlatform string }
 var platforms = map[string]packageNames{
 	"linux/amd64":   {"manylinux_2_17_x86_64.musllinux_1_1_x86_64", "linux-x64"},
 	"linux/arm64":   {"manylinux_2_17_aarch64.musllinux_1_1_aarch64", "linux-arm64"},
-	"darwin/amd64":  {"macosx_12_0_x86_64", "darwin-x64"},
-	"darwin/arm64":  {"macosx_12_0_arm64", "darwin-arm64"},
+	"darwin/amd64":  {"macosx_13_0_x86_64", "darwin-x64"},
+	"darwin/arm64":  {"macosx_13_0_arm64", "darwin-arm64"},
 	"windows/amd64": {"win_amd64", "win32-x64"},
 	"windows/arm64": {"win_arm64", "win32-arm64"},
 }

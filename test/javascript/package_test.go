@@ -47,12 +47,14 @@ func TestTypesOfBothModuleKinds(t *testing.T) {
 	dir := newDirectory(t)
 
 	write(t, dir, "kinds.cts", read(t, dir, "kinds.ts"))
-	for _, settings := range []string{
-		"--module node16",
-		"--module preserve",
-		"--module commonjs --moduleResolution node10 --ignoreDeprecations 6.0", // ignores the field exports
+	for settings, compiler := range map[string]string{
+		"--module node16":   "tsc",
+		"--module preserve": "tsc",
+
+		// This ignores the field exports. TypeScript 6 is the last that has it.
+		"--module commonjs --moduleResolution node10 --ignoreDeprecations 6.0": "tsc6",
 	} {
-		command := []string{tool("tsc"), "--strict", "--noEmit", "--skipDefaultLibCheck", "kinds.ts", "kinds.cts"}
+		command := []string{tool(compiler), "--strict", "--noEmit", "--skipDefaultLibCheck", "kinds.ts", "kinds.cts"}
 		mustRun(t, dir, nil, append(command, strings.Fields(settings)...)...)
 	}
 }

@@ -30,11 +30,11 @@ func TestShop(t *testing.T) {
 	t.Run("one round", func(t *testing.T) {
 		check(t, installProgram())
 		env := []string{"POSNET_URLS=", "POSNET_URL="} // so it starts a network of its own
-		expectPayments(t, mustRun(t, dir, env, "node", "dist/check.js", "0"))
+		expectPayments(t, mustRun(t, dir, env, "node", "src/check.ts", "0"))
 	})
 	t.Run("manual", func(t *testing.T) { testShopTranscript(t, dir) })
 	t.Run("faults", func(t *testing.T) { testShopUnderFaults(t, dir) })
-	t.Run("defects", func(t *testing.T) { testDefectiveShops(t, filepath.Join(dir, "dist")) })
+	t.Run("defects", func(t *testing.T) { testDefectiveShops(t, filepath.Join(dir, "src")) })
 	t.Run("refusals", func(t *testing.T) { testShopRefusesToStart(t, dir) })
 }
 
@@ -92,7 +92,7 @@ func testShopTranscript(t *testing.T, dir string) {
 func startShop(t *testing.T, dir, node string) string {
 	t.Helper()
 
-	shop := exec.CommandContext(t.Context(), "node", "dist/shop.js")
+	shop := exec.CommandContext(t.Context(), "node", "src/shop.ts")
 	shop.Dir = dir
 	shop.Stderr = os.Stderr
 	shop.Env = append(shop.Environ(), "PORT=0", "SHOP_FILE="+filepath.Join(t.TempDir(), "books.json"))
@@ -128,7 +128,7 @@ func testShopUnderFaults(t *testing.T, dir string) {
 			shorter := strings.NewReplacer("for: 20s", "for: 3s", "for: 3s", "for: 2s")
 			write(t, dir, file, shorter.Replace(read(t, shopSource, file)))
 
-			expectPayments(t, mustRun(t, dir, nil, "posnet", "test", "-f", file, "--", "node", "dist/check.js", "6"))
+			expectPayments(t, mustRun(t, dir, nil, "posnet", "test", "-f", file, "--", "node", "src/check.ts", "6"))
 		})
 	}
 }
@@ -141,19 +141,19 @@ func expectFailure(t *testing.T, want, dir string, env []string, args ...string)
 	}
 }
 
-func testDefectiveShops(t *testing.T, compiled string) {
+func testDefectiveShops(t *testing.T, source string) {
 	env := []string{"POSNET_URLS=" + addresses(inprocess.Start(t, newDesign(t, 1), 0))}
 
 	for _, defect := range []struct{ file, right, wrong, want string }{
-		{"shop.js", "bookmark: books.bookmark,", "", "is lost"},
-		{"shop.js", "bookmark: books.bookmark,", "from: 1,", "is booked 2 times"},
-		{"books.js", "refund: amount - due", "refund: 0", "orders and refunds add up to"},
+		{"shop.ts", "bookmark: books.bookmark,", "", "is lost"},
+		{"shop.ts", "bookmark: books.bookmark,", "from: 1,", "is booked 2 times"},
+		{"books.ts", "refund: amount - due", "refund: 0", "orders and refunds add up to"},
 	} {
 		dir := newDirectory(t)
-		check(t, os.CopyFS(dir, os.DirFS(compiled)))
+		check(t, os.CopyFS(dir, os.DirFS(source)))
 		write(t, dir, defect.file, strings.Replace(read(t, dir, defect.file), defect.right, defect.wrong, 1))
 
-		expectFailure(t, defect.want, dir, env, "node", "check.js", "0")
+		expectFailure(t, defect.want, dir, env, "node", "check.ts", "0")
 	}
 }
 
@@ -162,7 +162,7 @@ func testShopRefusesToStart(t *testing.T, dir string) {
 	design.Spec.Ledger.MaxDataBytes = nil
 	env := []string{"PORT=0", "POSNET_URLS=" + addresses(inprocess.Start(t, design, 0))}
 
-	expectFailure(t, "spec.ledger.maxDataBytes is 0", dir, env, "node", "dist/shop.js")
+	expectFailure(t, "spec.ledger.maxDataBytes is 0", dir, env, "node", "src/shop.ts")
 
 	reverted := posnettest.Start(t)
 	reverted.Revert(reverted.Checkpoint())
@@ -181,7 +181,7 @@ func testShopRefusesToStart(t *testing.T, dir string) {
 		`{"networkId":`:                                "cannot read books.json",
 	} {
 		write(t, dir, "books.json", books)
-		expectFailure(t, want, dir, env, "node", "dist/shop.js")
+		expectFailure(t, want, dir, env, "node", "src/shop.ts")
 
 		if got := read(t, dir, "books.json"); got != books {
 			t.Errorf("the shop has replaced %s with %s", books, got)

@@ -10,14 +10,14 @@ import (
 	"k8s.io/apimachinery/pkg/util/version"
 )
 
-// oldestNode is the oldest version of Node that runs the tools of hack/page.
-const oldestNode = "20.19"
+// oldestNode is the oldest version of Node that posnet supports.
+const oldestNode = "26.1"
 
 // missingTool returns what to install, or "" if the tests can run.
 var missingTool = sync.OnceValue(findMissingTool)
 
 func findMissingTool() string {
-	const advice = "install Node " + oldestNode + " or later with npm (on Debian, the package npm)"
+	const advice = "install Node " + oldestNode + " or later with npm"
 
 	for _, program := range []string{"node", "npm"} {
 		if _, err := exec.LookPath(program); err != nil {

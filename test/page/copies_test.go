@@ -140,7 +140,7 @@ var (
 	}}
 	inNode = place{"Node", "JavaScript", func(v *apiView, program string) (string, bool) {
 		if v.needsWebsocket() {
-			return v.runFile("copy.js", program, "node", "--experimental-websocket")
+			return v.runFile("copy.js", program, "node")
 		}
 		return v.runFile("copy.js", program, "node")
 	}}

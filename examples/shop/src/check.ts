@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { Network, type Outcome, createKey } from "posnet-client";
 import { startNetwork } from "posnet-client/testing";
-import type { Books, Order } from "./books.js";
-import { ShopProcess } from "./shopprocess.js";
+import type { Books, Order } from "./books.ts";
+import { ShopProcess } from "./shopprocess.ts";
 
 const seconds = Number(process.argv[2] ?? 30);
 assert(seconds >= 0, `the time is ${process.argv[2]}: it must be a number of seconds`);

@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { Network, accountOf, isPublicKey, parseAccount } from "posnet-client";
-import { type Books, type Order, addOrder, book, findOrder } from "./books.js";
-import { load, save } from "./storage.js";
+import { type Books, type Order, addOrder, book, findOrder } from "./books.ts";
+import { load, save } from "./storage.ts";
 
 /** The length of a reference. */
 const minDataBytes = 18;

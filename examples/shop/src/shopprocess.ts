@@ -14,7 +14,7 @@ export class ShopProcess {
   }
 
   async start(): Promise<void> {
-    const program = fileURLToPath(new URL("shop.js", import.meta.url));
+    const program = fileURLToPath(new URL("shop.ts", import.meta.url));
     const child = spawn(process.execPath, [program], { env: this.#env, stdio: ["ignore", "pipe", "inherit"] });
     this.#child = child;
     this.#exited = new Promise((resolve) => child.on("close", resolve));

@@ -1,7 +1,7 @@
 // Payments and bookmark are in one file, so a crash keeps both or neither. A database would use one transaction.
 import { closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import type { Books } from "./books.js";
+import type { Books } from "./books.ts";
 
 /** Returns undefined if there is no file. */
 export function load(file: string): Books | undefined {

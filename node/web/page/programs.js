@@ -52,7 +52,7 @@ export const httpPrograms = {
   ].join("\n"),
 
   JavaScript: (request) => [
-    "// Run this in the console of the node's page, or with Node 20 or later.",
+    "// Run this in the console of the node's page, or with Node.",
     `fetch(${javaScriptString(httpAddress)}, {`,
     "  method: 'POST',",
     `  body: ${javaScriptString(request)},`,
@@ -68,7 +68,7 @@ export const httpPrograms = {
 /** @type {Programs} Neither curl nor the standard library of Go can send over a websocket. */
 export const websocketPrograms = {
   JavaScript: (request) => [
-    "// Run this in the console of the node's page, or with Node 22 or later. Node 20 needs --experimental-websocket.",
+    "// Run this in the console of the node's page, or with Node.",
     `var socket = new WebSocket(${javaScriptString(websocketAddress)});`,
     `socket.onopen = ({ target }) => target.send(${javaScriptString(request)});`,
     "socket.onmessage = ({ data }) => {",
