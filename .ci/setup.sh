@@ -34,14 +34,14 @@ prepare_linters() {
   has micromamba || /usr/bin/python3 -c 'import ensurepip' 2>/dev/null || missing+=(python3-venv)
   install_packages "${missing[@]}"
 
-  # ESLint needs Node 20.19. Debian 12 and Ubuntu 24.04 have version 18.
-  if ! printf '%s\n' v20.19.0 "$(node --version)" | sort --version-sort --check=quiet; then
+  # Debian and Ubuntu have older versions of Node.
+  if ! printf '%s\n' v26.0.0 "$(node --version)" | sort --version-sort --check=quiet; then
     step "install Node from conda-forge"
-    if ! conda_fetch nodejs=20.20; then
-      echo "Node is $(node --version): install 20.19 or later, or let this script get it from conda-forge with micromamba" >&2
+    if ! conda_fetch nodejs=26; then
+      echo "Node is $(node --version): install 26 or later, or let this script get it from conda-forge with micromamba" >&2
       exit 1
     fi
-    PATH="$(conda_bin nodejs=20.20):$PATH"
+    PATH="$(conda_bin nodejs=26):$PATH"
   fi
   node --version
 

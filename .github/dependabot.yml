@@ -28,12 +28,11 @@ updates:
       - {dependency-type: indirect, dependency-name: golang.org/x/perf}
       - {dependency-type: indirect, dependency-name: helm.sh/helm/v4}
       - {dependency-type: indirect, dependency-name: sigs.k8s.io/controller-tools}
-      - {dependency-type: indirect, dependency-name: sigs.k8s.io/kustomize/kustomize/v5}
     ignore:
       # Update it by hand, together with its replace directives.
       - dependency-name: k8s.io/kubernetes
-      # Version 1.1 appends [=true|false] to each boolean flag in the help.
-      - {dependency-name: github.com/spf13/pflag, versions: ["1.1.x"]}
+      # controller-runtime works only with its own minor version of these, and raises them itself.
+      - {dependency-name: "k8s.io/*", update-types: ["version-update:semver-minor"]}
 
   # After an update of a library of the web page, run "make page".
   - package-ecosystem: npm

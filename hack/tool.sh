@@ -33,8 +33,7 @@ actionlint)
 controller-gen)
   build=("$modfile" sigs.k8s.io/controller-tools/cmd/controller-gen)
   ;;
-golangci-lint)
-  package=golangci-lint=2.12.2
+golangci-lint) # that of conda-forge is built with an older Go, and cannot check this one
   build=("$modfile" github.com/golangci/golangci-lint/v2/cmd/golangci-lint)
   ;;
 goreleaser)
@@ -58,7 +57,7 @@ hugo)
   build=(github.com/gohugoio/hugo@v0.162.1)
   ;;
 kustomize) # that of conda-forge gives a namespace to a ValidatingAdmissionPolicyBinding
-  build=("$modfile" sigs.k8s.io/kustomize/kustomize/v5)
+  build=(sigs.k8s.io/kustomize/kustomize/v5@v5.8.3)
   ;;
 *)
   echo "unknown tool $name: use actionlint, controller-gen, golangci-lint, goreleaser, gremlins, helm, helm3, hugo or kustomize" >&2

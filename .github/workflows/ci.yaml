@@ -27,7 +27,7 @@ jobs:
           cache-dependency-path: "**/go.sum"
       - uses: actions/setup-node@v4
         with:
-          node-version: 20 # the oldest that the client supports
+          node-version: 26 # the oldest that the client supports
           cache: npm
           cache-dependency-path: hack/page/package-lock.json
       - run: .ci/run
@@ -42,7 +42,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-go@v6
         with:
-          go-version: 1.26.x # as in release.yaml, because the standard library is checked, too
+          go-version: 1.27.x # as in release.yaml, because the standard library is checked, too
           check-latest: true
       - run: go run golang.org/x/vuln/cmd/govulncheck@v1.10.0 ./...
         env:

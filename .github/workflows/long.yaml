@@ -29,7 +29,7 @@ jobs:
           cache-dependency-path: "**/go.sum"
       - uses: actions/setup-node@v4
         with:
-          node-version: 20
+          node-version: 26
           cache: npm
           cache-dependency-path: hack/page/package-lock.json
       - uses: goreleaser/goreleaser-action@v6 # test/install needs it, and hack/tool.sh would compile it

@@ -41,12 +41,12 @@ jobs:
 
       - uses: actions/setup-go@v6
         with:
-          go-version: 1.26.x # go.mod would select 1.26.0, without later security fixes
+          go-version: 1.27.x # go.mod would select 1.27.0, without later security fixes
           check-latest: true
           cache: false
       - uses: actions/setup-node@v4
         with:
-          node-version: 20
+          node-version: 26
       - uses: actions/setup-python@v6
         with:
           python-version: "3.12"

@@ -10,12 +10,12 @@ import (
 )
 
 // wheelTags tell pip where a wheel runs. The program is linked statically, so it runs with glibc and with musl.
-// macOS 12 is the oldest that Go 1.26 supports.
+// macOS 13 is the oldest that Go 1.27 supports.
 var wheelTags = map[platform][]string{
 	{"linux", "amd64"}:   {"manylinux_2_17_x86_64", "musllinux_1_1_x86_64"},
 	{"linux", "arm64"}:   {"manylinux_2_17_aarch64", "musllinux_1_1_aarch64"},
-	{"darwin", "amd64"}:  {"macosx_12_0_x86_64"},
-	{"darwin", "arm64"}:  {"macosx_12_0_arm64"},
+	{"darwin", "amd64"}:  {"macosx_13_0_x86_64"},
+	{"darwin", "arm64"}:  {"macosx_13_0_arm64"},
 	{"windows", "amd64"}: {"win_amd64"},
 	{"windows", "arm64"}: {"win_arm64"},
 }

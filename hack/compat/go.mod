@@ -1,13 +1,13 @@
 module github.com/posnet/posnet/hack/compat
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/gorilla/websocket v1.5.4-0.20250319132907-e064f32e3674
 	github.com/spf13/cobra v1.10.2
-	github.com/spf13/pflag v1.0.10
-	golang.org/x/exp v0.0.0-20260410095643-746e56fc9e2f
-	golang.org/x/tools v0.53.0
+	github.com/spf13/pflag v1.1.0
+	golang.org/x/exp v0.0.0-20261211212107-2c960c75c82f
+	golang.org/x/tools v0.54.0
 	sigs.k8s.io/yaml v1.6.0
 )
 

@@ -115,6 +115,11 @@ func typeChanges(p pair[*types.Package], byPlace map[string]pair[types.Type]) []
 	for name, t := range byPlace {
 		p.old.Scope().Insert(types.NewVar(token.NoPos, p.old, exportedPrefix+name, t.old))
 		p.current.Scope().Insert(types.NewVar(token.NoPos, p.current, exportedPrefix+name, t.current))
+
+		// apidiff accepts a defined type only if its old name still stands for it.
+		if defined, isDefined := t.old.(*types.Named); isDefined {
+			p.current.Scope().Insert(types.NewTypeName(token.NoPos, p.current, defined.Obj().Name(), t.current))
+		}
 	}
 
 	changes := apidiff.Changes(p.old, p.current).Changes

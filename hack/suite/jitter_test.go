@@ -54,7 +54,7 @@ func TestJitterDelaysGoroutines(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	write("go.mod", "module "+strings.TrimSuffix(module, "/")+"\n\ngo 1.26\n")
+	write("go.mod", "module "+strings.TrimSuffix(module, "/")+"\n\ngo 1.27\n")
 	write("lucky_test.go", luckyTest)
 	if err := os.CopyFS(filepath.Join(j.dir, "internal/testkits/jitter"), os.DirFS(root+"/internal/testkits/jitter")); err != nil {
 		t.Fatal(err)

@@ -39,7 +39,7 @@ func TestRare(t *testing.T) {
 	}
 }
 `)
-	writeFile(t, "go.mod", "module "+strings.TrimSuffix(module, "/")+"\n\ngo 1.26\n")
+	writeFile(t, "go.mod", "module "+strings.TrimSuffix(module, "/")+"\n\ngo 1.27\n")
 
 	tagged := job{dir: ".", buildFlags: []string{"-tags=rare"}, packages: []string{"./b"}}
 	var out strings.Builder
@@ -59,7 +59,7 @@ func TestRare(t *testing.T) {
 
 func TestNoCommandOmitsTheDisturbance(t *testing.T) {
 	t.Chdir(newModule(t, passing).dir)
-	writeFile(t, "go.mod", "module "+strings.TrimSuffix(module, "/")+"\n\ngo 1.26\n")
+	writeFile(t, "go.mod", "module "+strings.TrimSuffix(module, "/")+"\n\ngo 1.27\n")
 	writeFile(t, "b/b_test.go", "package b\n\nimport \"testing\"\n\nfunc TestFails(t *testing.T) { t.Fail() }\n")
 
 	overlay, err := writeOverlay(t.TempDir(), nil)

@@ -35,7 +35,7 @@ func enterSlowProject(t *testing.T) tiers {
 
 	t.Chdir(dir)
 	t.Setenv(fullVariable, "")
-	writeFile(t, "go.mod", "module "+strings.TrimSuffix(module, "/")+"\n\ngo 1.26\n")
+	writeFile(t, "go.mod", "module "+strings.TrimSuffix(module, "/")+"\n\ngo 1.27\n")
 	writeFile(t, "quick/a_test.go", "package quick\n\nimport \"testing\"\n\n"+passing)
 	writeFile(t, "slow/a_test.go", slowTests)
 

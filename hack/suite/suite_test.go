@@ -21,7 +21,7 @@ func newModule(t *testing.T, source string) job {
 
 	dir := t.TempDir()
 	err := os.CopyFS(dir, fstest.MapFS{
-		"go.mod":    {Data: []byte("module " + module + "example\n\ngo 1.26\n")},
+		"go.mod":    {Data: []byte("module " + module + "example\n\ngo 1.27\n")},
 		"a_test.go": {Data: []byte("package a\n\nimport \"testing\"\n\n" + source + "\n")},
 	})
 	if err != nil {

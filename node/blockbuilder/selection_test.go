@@ -8,8 +8,8 @@ import (
 	"slices"
 	"sync"
 	"testing"
+	"uuid"
 
-	"github.com/google/uuid"
 	"pgregory.net/rapid"
 
 	"github.com/posnet/posnet/node/blockbuilder"

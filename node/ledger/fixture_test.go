@@ -6,8 +6,7 @@ import (
 	"slices"
 	"sync"
 	"testing"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/lottery"

@@ -3,8 +3,7 @@ package ledger
 import (
 	"errors"
 	"fmt"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/ledger/staking"

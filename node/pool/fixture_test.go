@@ -5,8 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"testing"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/posnet/posnet/node/types"
 )

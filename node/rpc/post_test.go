@@ -123,6 +123,7 @@ func TestSavedAndPastedRequests(t *testing.T) {
 		"\xff\xfe" + strings.Join(strings.Split(request, ""), "\x00") + "\x00": `"status":200`,
 		`{“op”:“pool”}`:          "'“' (U+201C) must be an ASCII quote",
 		`{"op"："pool"}`:          "(U+FF1A)",
+		`{"op":"记`:               "unexpected end",
 		request + "\n" + request: `"status":400`,
 	} {
 		if _, got := post(t, url, body, nil); !strings.Contains(got, want) {

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"strings"
 	"time"
 	"unicode/utf8"
 
@@ -131,10 +132,11 @@ func jsonSyntaxError(frame []byte, example string) *message.Error {
 	err := json.Unmarshal(frame, new(json.RawMessage))
 	var syntax *json.SyntaxError
 	if errors.As(err, &syntax) {
-		// The library would print the first byte of a typographic quote as another character.
-		if r, _ := utf8.DecodeRune(frame[max(0, syntax.Offset-1):]); r >= utf8.RuneSelf && r != utf8.RuneError {
+		// A typographic quote looks like the right one. The offset is that of the end of the character.
+		r, size := utf8.DecodeLastRune(frame[:syntax.Offset])
+		if isLookalike := size > 1 && strings.HasPrefix(syntax.Error(), "invalid character"); isLookalike {
 			return badRequest("The frame is not JSON, at byte %d: %q (%U) must be an ASCII quote, space, digit or sign; %s",
-				syntax.Offset, r, r, example)
+				int(syntax.Offset)-size+1, r, r, example)
 		}
 		return badRequest("The frame is not JSON, at byte %d: %v; %s", syntax.Offset, syntax, example)
 	}

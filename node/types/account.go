@@ -3,8 +3,7 @@ package types
 import (
 	"encoding/hex"
 	"fmt"
-
-	"github.com/google/uuid"
+	"uuid"
 )
 
 // AccountKind distinguishes keyed from open accounts.
@@ -31,8 +30,8 @@ var Genesis = Account{Kind: Open}
 // KeyedAccount returns the account of a public key.
 func KeyedAccount(key PublicKey) Account { return Account{Kind: Keyed, id: key} }
 
-// OpenAccount returns the account of a UUID.
-func OpenAccount(id uuid.UUID) Account {
+// OpenAccount returns the account of a UUID, which may be of any package.
+func OpenAccount(id [16]byte) Account {
 	a := Account{Kind: Open}
 	copy(a.id[:], id[:])
 	return a
@@ -88,7 +87,7 @@ func (a *Account) UnmarshalText(text []byte) error {
 			return nil
 		}
 	case 36:
-		if id, err := uuid.ParseBytes(text); err == nil {
+		if id, err := uuid.Parse(string(text)); err == nil {
 			*a = OpenAccount(id)
 			return nil
 		}

@@ -4,8 +4,8 @@ import (
 	"encoding/binary"
 	"fmt"
 	"testing"
+	"uuid"
 
-	"github.com/google/uuid"
 	"pgregory.net/rapid"
 )
 

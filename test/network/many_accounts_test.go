@@ -8,8 +8,7 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/testkits/await"

@@ -97,7 +97,7 @@ func assignment(name string, language phrase.Language) string {
 	page, _ := docs.Lab.ReadFile(name) // reading an embedded file cannot fail
 
 	text := translationLink.ReplaceAllString(string(page), "")
-	text = text[:strings.LastIndex(text, "\n## ")]
+	text, _, _ = strings.CutLast(text, "\n## ")
 
 	return relativeLink.ReplaceAllString(text, "$1")
 }

@@ -4,11 +4,21 @@ import (
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 )
+
+// boolSuffix follows the name of each boolean flag in the help of pflag. Nobody needs to type it.
+const boolSuffix = "[=true|false]"
+
+func init() { cobra.AddTemplateFunc("flagHelp", flagHelp) }
 
 // WrapFlagHelp wraps the descriptions of all flags below root at 80 columns, like the rest of a help.
 func WrapFlagHelp(root *cobra.Command) {
-	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages ", ".FlagUsagesWrapped 80 "))
+	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), ".FlagUsages ", " | flagHelp "))
+}
+
+func flagHelp(flags *pflag.FlagSet) string {
+	return strings.ReplaceAll(flags.FlagUsagesWrapped(80), boolSuffix, strings.Repeat(" ", len(boolSuffix)))
 }
 
 // PrefixExamples puts a word such as "kubectl" before each command in its own examples, unless it is there already.

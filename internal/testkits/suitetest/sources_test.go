@@ -39,7 +39,7 @@ var _, _, _ = exec.Command, programtest.Main, suitetest.Root
 func check(t *testing.T, err error) { if err != nil { t.Fatal("the program is broken: ", err) } }
 `
 	files := fstest.MapFS{
-		"go.mod":                  {Data: []byte("module github.com/posnet/posnet\n\ngo 1.26\n")},
+		"go.mod":                  {Data: []byte("module github.com/posnet/posnet\n\ngo 1.27\n")},
 		"a/a_test.go":             {Data: []byte(header + tests)},
 		"docs/page.md":            {},
 		"cmd/posnet/main.go":      {Data: []byte("package main\nimport _ \"github.com/posnet/posnet/cmd/posnet/lib\"\nfunc main() {}\n")},

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/google/uuid"
-
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -15,7 +13,8 @@ func Account(name string) types.Account { return types.KeyedAccount(Key(name).Pu
 
 // OpenAccount returns the open account of a name.
 func OpenAccount(name string) types.Account {
-	return types.OpenAccount(uuid.NewSHA1(uuid.Nil, []byte(name)))
+	hash := types.SumHash([]byte(name))
+	return types.OpenAccount([16]byte(hash[:]))
 }
 
 // sign sets the time and the next nonce of a record, and signs it.

@@ -4,8 +4,7 @@ import (
 	"context"
 	"encoding/binary"
 	"testing"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/rpc/errdefs"

@@ -1,4 +1,3 @@
-//nolint:unused // the linter does not follow calls through a generic interface
 package staking
 
 import (

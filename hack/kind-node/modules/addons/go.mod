@@ -1,7 +1,7 @@
 // Where a dependency has the version of the main module, both share its compiled packages, above all client-go.
 module kindnode/addons
 
-go 1.26.0
+go 1.27.0
 
 tool github.com/rancher/local-path-provisioner
 

@@ -8,8 +8,7 @@ import (
 	"slices"
 	"sync"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/posnet/posnet/internal/basics/pause"
 	"github.com/posnet/posnet/internal/cli/lab/dialogue"
@@ -40,14 +39,14 @@ func (s *session) mints(server, count int) *merge {
 	m := &merge{server: server}
 	for range count {
 		s.amount++
-		s.add(m, fmt.Sprint("#", s.amount), uuid.Nil.String(), s.amount)
+		s.add(m, fmt.Sprint("#", s.amount), uuid.Nil().String(), s.amount)
 	}
 
 	return m
 }
 
 func (s *session) add(m *merge, name, sender string, amount int) *record {
-	r := &record{Record: dialogue.Record{Sender: sender, Receiver: uuid.NewString(), Amount: amount}, name: name, server: m.server}
+	r := &record{Record: dialogue.Record{Sender: sender, Receiver: uuid.New().String(), Amount: amount}, name: name, server: m.server}
 	m.records = append(m.records, r)
 	s.records = append(s.records, r)
 

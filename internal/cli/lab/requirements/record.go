@@ -2,15 +2,14 @@ package requirements
 
 import (
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/posnet/posnet/internal/cli/lab/dialogue"
 	"github.com/posnet/posnet/internal/cli/testreport"
 )
 
 // zeros is the account that can always pay.
-var zeros = uuid.Nil.String()
+var zeros = uuid.Nil().String()
 
 // fate is what the assignment requires for a record.
 type fate int

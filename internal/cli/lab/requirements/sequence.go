@@ -3,8 +3,7 @@ package requirements
 import (
 	"math/rand/v2"
 	"slices"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/posnet/posnet/internal/cli/lab/dialogue"
 )
@@ -38,7 +37,7 @@ type sequence struct {
 func newSequence(seed uint64, l *ledger) *sequence {
 	s := &sequence{random: rand.New(rand.NewPCG(seed, 0)), ledger: l}
 	for _, account := range []*string{&s.whole, &s.part, &s.short, &s.twice, &s.twin, &s.double, &s.payee, &s.ghost} {
-		*account = uuid.NewString()
+		*account = uuid.New().String()
 	}
 	return s
 }
@@ -54,7 +53,7 @@ func (s *sequence) mint(receiver string, low, high int) *record {
 }
 
 // filler returns a mint whose only purpose is to make a block due.
-func (s *sequence) filler() *record { return s.mint(uuid.NewString(), 1, 50_000) }
+func (s *sequence) filler() *record { return s.mint(uuid.New().String(), 1, 50_000) }
 
 // The mints that fund the accounts. A server that compares amounts as text finds 950 more than 1500, and 1000 less than
 // 800, so part and short get such amounts.
@@ -89,8 +88,8 @@ func (s *sequence) overdraft(subject, sender, receiver string, excess int) []*re
 func (s *sequence) payments() []*record {
 	return slices.Concat(
 		s.payment(pay, s.part, s.payee, s.between(901, 999)),
-		s.payment(pay, s.whole, uuid.NewString(), s.ledger.balance(s.whole)),
-		s.payment(pay, s.part, uuid.NewString(), 1),
+		s.payment(pay, s.whole, uuid.New().String(), s.ledger.balance(s.whole)),
+		s.payment(pay, s.part, uuid.New().String(), 1),
 	)
 }
 
@@ -98,9 +97,9 @@ func (s *sequence) payments() []*record {
 func (s *sequence) overdrafts() []*record {
 	return slices.Concat(
 		s.overdraft(overdraft, s.short, s.ghost, 1),
-		s.overdraft(overdraft, uuid.NewString(), s.ghost, 1),
+		s.overdraft(overdraft, uuid.New().String(), s.ghost, 1),
 		[]*record{s.filler(), s.filler()},
-		s.overdraft(overdraft, s.short, uuid.NewString(), s.between(300, 900)),
+		s.overdraft(overdraft, s.short, uuid.New().String(), s.between(300, 900)),
 		[]*record{s.filler()},
 	)
 }
@@ -124,9 +123,9 @@ func (s *sequence) transfers() []*record {
 // server that keeps back the last token has failed already, and reserve leaves it that token.
 func (s *sequence) audit(reserve int) []*record {
 	all := func(account string) []*record {
-		return s.payment(balance, account, uuid.NewString(), s.ledger.balance(account)-reserve)
+		return s.payment(balance, account, uuid.New().String(), s.ledger.balance(account)-reserve)
 	}
-	more := func(account string) []*record { return s.overdraft(balance, account, uuid.NewString(), 1) }
+	more := func(account string) []*record { return s.overdraft(balance, account, uuid.New().String(), 1) }
 
 	probes := [][]*record{
 		all(s.payee), all(s.short), more(s.whole), more(s.ghost),
@@ -146,7 +145,7 @@ func (s *sequence) doubleSpend() (records []*record) {
 	}
 
 	for range 2 {
-		records = append(records, newRecord(s.double, uuid.NewString(), doubleAmount, mayPack, extra))
+		records = append(records, newRecord(s.double, uuid.New().String(), doubleAmount, mayPack, extra))
 	}
 	return records
 }
