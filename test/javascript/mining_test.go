@@ -98,6 +98,13 @@ func TestBetweenTurns(t *testing.T) {
 	nodeTest.expectPassed(t, mustRun(t, newRunnerDirectory(t), nil, nodeTest.command("between.test.js")...), 7)
 }
 
+func TestHelperImportedByAHook(t *testing.T) {
+	suitetest.FullOnly(t, "the npm package with several networks")
+	t.Parallel()
+
+	nodeTest.expectPassed(t, mustRun(t, newRunnerDirectory(t), nil, nodeTest.command("lateimport.test.js")...), 2)
+}
+
 func TestSuiteNamedLikeAConcurrentTest(t *testing.T) {
 	suitetest.FullOnly(t, "the npm package with a network")
 	t.Parallel()
