@@ -84,7 +84,7 @@
 
 - name: records of abandoned blocks are lost
   base: gossip.py
-  fails: once
+  fails: partition # while the links work, the peers' pools still have the records
   patch:
     - "[record for record in records_of(self.chain) if key(record) not in confirmed]"
     - "[]"
