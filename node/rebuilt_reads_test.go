@@ -231,9 +231,12 @@ func (c *comparison) isException(when phase, op message.Op, args object, want, g
 		isBackfilled := c.chain.Genesis.Params.Guests && args["height"].(uint64) < executedFrom
 		return isBackfilled && haveSame(got.result, want.result, "height", "seed", "winner", "proof")
 
-	// The audit says where it begins. It includes older draws once backfill rests, unless their guests are unknown.
+	// The audit says which draws it covers. Once backfill rests, it starts again with the older ones, unless their guests
+	// are unknown.
 	case op == message.OpFairness:
-		return !c.hasSameAudit(when) && got.result["from"].(float64) > want.result["from"].(float64)
+		beginsLater := got.result["from"].(float64) > want.result["from"].(float64)
+		isCatchingUp := when == duringBackfill && got.result["draws"].(float64) < want.result["draws"].(float64)
+		return !c.hasSameAudit(when) && (beginsLater || isCatchingUp)
 
 	// The node cannot know that a missing block has a match. Clients need the 404 to send a record again.
 	case isSearch:
