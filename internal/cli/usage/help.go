@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// boolSuffix follows the name of each boolean flag in the help of pflag. Nobody needs to type it.
+// boolSuffix follows the name of each boolean flag in the help of pflag. The value is optional, so the help omits it.
 const boolSuffix = "[=true|false]"
 
 func init() { cobra.AddTemplateFunc("flagHelp", flagHelp) }
