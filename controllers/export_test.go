@@ -1,3 +1,0 @@
-package controllers
-
-func (o *Options) SetQueue(create func(string, rateLimiter) workQueue) { o.newQueue = create }
