@@ -8,7 +8,7 @@ const safetyRulesName = "safety"
 var safetyRules = []string{
 	// The operator deletes the objects of a validator that has left, an unbound claim, and the data of a chain without
 	// blocks. It keeps retained data, scales StatefulSets, generates keys, and lets a key vote with an empty volume.
-	// It accepts or creates a genesis, and tells the control loop which pods are online and could start again.
+	// It accepts or creates a genesis, and tells the control loop which pods count and could start again.
 	"controllers/internal/lifecycle",
 	// It renews the heartbeat, takes over a lease, counts a poll for a pod, and reports a crash loop.
 	"controllers/internal/health",

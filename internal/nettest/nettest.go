@@ -84,9 +84,9 @@ type Transition struct {
 
 // Node is the state of a node that responds.
 type Node struct {
-	Online bool                 // it votes, and has the blocks that the others had before
-	Faults *message.FaultStatus // nil: none
-	Status *message.Status      // its response
+	IsCaughtUp bool                 // it votes, and has the blocks that the others had before; see poll.CaughtUp
+	Faults     *message.FaultStatus // nil: none
+	Status     *message.Status      // its response
 }
 
 // Load is the state of the load generator.

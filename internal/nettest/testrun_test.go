@@ -153,7 +153,7 @@ func (n *network) nodes() map[string]nettest.Node {
 		for _, other := range slices.Sorted(maps.Keys(faults.Delay)) {
 			status.Links = append(status.Links, message.LinkFault{Validator: other, Delay: faults.Delay[other]})
 		}
-		nodes[v.Name] = nettest.Node{Online: v.Height == n.Status.Height, Faults: status}
+		nodes[v.Name] = nettest.Node{IsCaughtUp: v.Height == n.Status.Height, Faults: status}
 	}
 	return nodes
 }
@@ -335,12 +335,12 @@ func TestVerdicts(t *testing.T) {
 			want: `Error: step "one away": the step had no effect: disconnected validators still exchange messages`,
 		},
 		"a node without faults": {
-			spec: noQuorum, observe: func(_ *network, o *nettest.Observation) { o.Nodes["dave"] = nettest.Node{Online: true} },
+			spec: noQuorum, observe: func(_ *network, o *nettest.Observation) { o.Nodes["dave"] = nettest.Node{IsCaughtUp: true} },
 			want: `Error: step "one away": the step had no effect: dave is not disconnected from alice`,
 		},
 		"a node that does not stop": {
 			spec:    `steps: [{name: one, stop: [dave]}]`,
-			observe: func(_ *network, o *nettest.Observation) { o.Nodes["dave"] = nettest.Node{Online: true} },
+			observe: func(_ *network, o *nettest.Observation) { o.Nodes["dave"] = nettest.Node{IsCaughtUp: true} },
 			want:    `Error: step "one": the step had no effect: dave was not stopped`,
 		},
 		"an edit": {

@@ -105,7 +105,7 @@ func (v *view) findNodeIssue(name string) string {
 	switch n, responds := v.Nodes[name]; {
 	case !responds:
 		return name + " does not respond"
-	case !n.Online:
+	case !n.IsCaughtUp:
 		return name + " does not vote, or lacks blocks"
 	case name == v.slowest:
 		return fmt.Sprintf("%s is %s behind", name, printable.Count(v.lag, "block"))

@@ -71,7 +71,7 @@ func viewBeforeSteps(test *Test) viewFixture {
 		network.Spec.Validators = append(network.Spec.Validators, v1alpha1.Validator{Name: name})
 		network.Status.ValidatorStatuses = append(network.Status.ValidatorStatuses, v1alpha1.ValidatorStatus{Name: name})
 		status.Nodes = append(status.Nodes, v1alpha1.TestedNode{Name: name, Responds: true, Step: stateIdle, Peers: 3})
-		nodes[name] = Node{Online: true, Status: &message.Status{Voting: true, OnlineStake: 100, TotalStake: 100}}
+		nodes[name] = Node{IsCaughtUp: true, Status: &message.Status{Voting: true, OnlineStake: 100, TotalStake: 100}}
 	}
 
 	f := viewFixture{newView(test, status, Observation{Time: viewTime(0).Time, Network: network, Nodes: nodes})}

@@ -158,7 +158,7 @@ func (g wipeGuard) holders() (nodes []archive.Holder) {
 	for _, v := range topology.Validators(&g.Network.Spec) {
 		n, responds := g.Nodes[v.Name]
 		if responds && n.Status == nil { // a driver need not pass the responses on
-			n.Status = &message.Status{Height: uint64(g.row(v.Name).Height), KeepBlocks: v.KeepBlocks, Ready: n.Online}
+			n.Status = &message.Status{Height: uint64(g.row(v.Name).Height), KeepBlocks: v.KeepBlocks, Ready: n.IsCaughtUp}
 		}
 
 		h := archive.Holder{Node: archive.Node{Name: v.Name, Status: n.Status, IsArchive: v.KeepBlocks == 0}}

@@ -35,7 +35,7 @@ func (n *network) observe() nettest.Observation {
 		o.Nodes = append(o.Nodes, node.Node)
 		out.Processes[node.Name] = n.observeProcess(n.index(node.Name))
 		if s := node.Status; s != nil {
-			out.Nodes[node.Name] = nettest.Node{Online: node.State == poll.Online, Faults: s.Faults, Status: s}
+			out.Nodes[node.Name] = nettest.Node{IsCaughtUp: node.State == poll.CaughtUp, Faults: s.Faults, Status: s}
 		}
 	}
 	n.manifest.Status = conditions.Status(o, n.manifest.Status)

@@ -23,9 +23,9 @@ func Polled(poll *nodemonitor.Snapshot, n topology.Node, pod *corev1.Pod) nodemo
 	return nodemonitor.Node{}
 }
 
-// IsOnline reports whether the current pod of a validator responds, has caught up, votes, and is not being deleted.
-func IsOnline(poll *nodemonitor.Snapshot, n topology.Node, pod *corev1.Pod) bool {
-	return Polled(poll, n, pod).Online && pod.DeletionTimestamp.IsZero()
+// IsCaughtUp reports whether the current pod of a validator responds, has caught up, votes, and is not being deleted.
+func IsCaughtUp(poll *nodemonitor.Snapshot, n topology.Node, pod *corev1.Pod) bool {
+	return Polled(poll, n, pod).IsCaughtUp && pod.DeletionTimestamp.IsZero()
 }
 
 // IsServing reports whether a Service forwards clients to a pod, which can be nil.

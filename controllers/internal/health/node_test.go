@@ -19,11 +19,11 @@ func TestOnlineAndServing(t *testing.T) {
 	}
 
 	for name, tt := range map[string]struct {
-		change              func(*input)
-		isOnline, isServing bool
+		change                func(*input)
+		isCaughtUp, isServing bool
 	}{
 		"healthy":                  {func(*input) {}, true, true},
-		"offline":                  {func(in *input) { in.polled.Online = false }, false, true},
+		"not caught up":            {func(in *input) { in.polled.IsCaughtUp = false }, false, true},
 		"a poll of another name":   {func(in *input) { in.polled.Name = "b" }, false, true},
 		"a poll of another key":    {func(in *input) { in.polled.Key[0]++ }, false, true},
 		"a poll of an earlier pod": {func(in *input) { in.polled.Pod = "earlier" }, false, true},
@@ -31,14 +31,14 @@ func TestOnlineAndServing(t *testing.T) {
 		"being deleted":            {func(in *input) { in.pod.DeletionTimestamp = &metav1.Time{Time: now} }, false, false},
 		"no pod":                   {func(in *input) { in.pod = nil }, false, false},
 	} {
-		in := input{nodemonitor.Node{Node: conditions.Node{Name: "a"}, Pod: "pod", Online: true}, &corev1.Pod{}}
+		in := input{nodemonitor.Node{Node: conditions.Node{Name: "a"}, Pod: "pod", IsCaughtUp: true}, &corev1.Pod{}}
 		in.pod.UID = "pod"
 		in.pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
 
 		tt.change(&in)
-		isOnline := IsOnline(&nodemonitor.Snapshot{Nodes: []nodemonitor.Node{in.polled}}, topology.Node{Name: "a"}, in.pod)
-		if isServing := IsServing(in.pod); isOnline != tt.isOnline || isServing != tt.isServing {
-			t.Errorf("%s: online %t, serving %t", name, isOnline, isServing)
+		isCaughtUp := IsCaughtUp(&nodemonitor.Snapshot{Nodes: []nodemonitor.Node{in.polled}}, topology.Node{Name: "a"}, in.pod)
+		if isServing := IsServing(in.pod); isCaughtUp != tt.isCaughtUp || isServing != tt.isServing {
+			t.Errorf("%s: caught up %t, serving %t", name, isCaughtUp, isServing)
 		}
 	}
 }

@@ -27,7 +27,7 @@ func newServingFixture() *fixture {
 
 	polled := f.respond("a")
 	polled.Status.Height = 7
-	polled.Standing.Counts = true
+	polled.Standing.CountsForQuorum = true
 	return f
 }
 
@@ -38,7 +38,7 @@ func (f *fixture) validatorAt(second int64) converge.Validator {
 func TestServingValidator(t *testing.T) {
 	for second, readyFor := range map[int64]time.Duration{160: time.Minute, 99: 0} { // the kubelet's clock can be ahead
 		want := converge.Validator{
-			Name: "a", Stake: 3, Online: true, HasRun: true, Height: 7,
+			Name: "a", Stake: 3, CountsForQuorum: true, HasRun: true, Height: 7,
 			Applied: true, Pod: converge.PodCurrent, Instance: "pod of a", PodRunning: true, PodReady: true, ReadyFor: readyFor,
 		}
 		if got := newServingFixture().validatorAt(second); !reflect.DeepEqual(got, want) {
@@ -53,26 +53,26 @@ func TestValidatorState(t *testing.T) {
 		want   string
 	}{
 		"no StatefulSet":   {(*fixture).removeStatefulSets, "new online ready running"},
-		"released":         {func(f *fixture) { f.StatefulSets["a"] = newStatefulSet(1, released) }, "online ready released running"},
+		"released":         {func(f *fixture) { f.StatefulSets["a"] = newStatefulSet(1, released) }, "counts ready released running"},
 		"a newer template": {func(f *fixture) { f.StatefulSets["a"].Status.UpdateRevision = "new" }, "held online ready running"},
 
 		"no pod":        {func(f *fixture) { delete(f.Pods, "a") }, ""},
 		"being deleted": {func(f *fixture) { f.Pods["a"].DeletionTimestamp = new(metav1.Unix(10, 0)) }, ""},
-		"pending":       {func(f *fixture) { f.Pods["a"].Status = corev1.PodStatus{Phase: corev1.PodPending} }, "online"},
-		"not ready":     {func(f *fixture) { f.Pods["a"].Status.Conditions = nil }, "online running"},
+		"pending":       {func(f *fixture) { f.Pods["a"].Status = corev1.PodStatus{Phase: corev1.PodPending} }, "counts"},
+		"not ready":     {func(f *fixture) { f.Pods["a"].Status.Conditions = nil }, "counts running"},
 
 		"newer than the poll": {func(f *fixture) { f.Pods["a"].UID = "next" }, "ready running unknown"},
 		"a first timeout": {func(f *fixture) {
 			f.poll.Nodes[0].Unknown = true
-			f.poll.Nodes[0].Standing.Counts = false
+			f.poll.Nodes[0].Standing.CountsForQuorum = false
 		}, "ready running unknown"},
-		"online only by its own report": {func(f *fixture) {
-			f.poll.Nodes[0].Online = true
-			f.poll.Nodes[0].Standing.Counts = false
+		"it has only caught up": {func(f *fixture) {
+			f.poll.Nodes[0].IsCaughtUp = true
+			f.poll.Nodes[0].Standing.CountsForQuorum = false
 		}, "ready running"},
 		"a stranded archive": {func(f *fixture) {
 			f.poll.Nodes[0].Status.Archive = &message.ArchiveStatus{MissingTo: 9}
-		}, "online ready running stranded"},
+		}, "counts ready running stranded"},
 	} {
 		f := newServingFixture()
 		tt.change(f)
@@ -81,7 +81,7 @@ func TestValidatorState(t *testing.T) {
 		var got []string
 		for state, holds := range map[string]bool{
 			"new": v.IsNew, "released": v.IsReleased, "held": v.IsPodHeld, "running": v.PodRunning, "ready": v.PodReady,
-			"online": v.Online, "unknown": v.Unknown, "stranded": v.IsStranded,
+			"counts": v.CountsForQuorum, "unknown": v.Unknown, "stranded": v.IsStranded,
 		} {
 			if holds {
 				got = append(got, state)

@@ -26,7 +26,7 @@ type Network struct {
 
 	FaultStops []string // validators that Faults stop, as far as the control loop allows it
 
-	Offline   []string // validators that are not online
+	Offline   []string // validators that have not caught up
 	IsInvalid bool     // the spec has errors
 
 	// IsAccepted reports whether an error of a spec does not count for this network.

@@ -90,6 +90,10 @@ func AcknowledgedHeight(n *v1alpha1.PosNetwork) uint64 {
 	return height
 }
 
+// IsPresent reports whether a node responds, and its peers find it neither behind nor silent. Unlike Voting, this
+// outlasts a late poll. Package converge compares it with the other ways to say that a node is up.
+func IsPresent(v v1alpha1.ValidatorStatus) bool { return v.Online && v.Absence == "" }
+
 // Heights returns those of the nodes in a status, by name.
 func Heights(nodes []v1alpha1.ValidatorStatus) map[string]uint64 {
 	heights := map[string]uint64{}

@@ -121,7 +121,7 @@ func (f *facts) inMaintenance() (back, away []string) {
 			continue
 		}
 
-		if s := n.Status; f.standings[i].Counts && quorum.IsReached(s.OnlineStake, s.TotalStake) {
+		if s := n.Status; f.standings[i].CountsForQuorum && quorum.IsReached(s.OnlineStake, s.TotalStake) {
 			back = append(back, n.Name)
 		} else {
 			away = append(away, n.Name)

@@ -56,7 +56,7 @@ func (f *facts) hasStarted(n *Node, standing liveness.Standing) bool {
 		return n.Status != nil
 	}
 
-	return standing.Counts && n.IsPodReady
+	return standing.CountsForQuorum && n.IsPodReady
 }
 
 // mayStart reports whether waiting can be expected to bring a node up.

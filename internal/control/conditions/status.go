@@ -157,7 +157,7 @@ func (e *evaluation) validatorStatuses(previous []v1alpha1.ValidatorStatus) []v1
 		v.Name, v.Address, v.Stake, v.Online = n.Name, n.Address, toInt64(n.Stake), n.Status != nil
 		v.Starting = slices.Contains(e.startingNodes, n.Name)
 		v.Moving = n.IsMoving
-		v.Voting = e.standings[i].Counts
+		v.Voting = e.standings[i].CountsForQuorum
 		v.Absence = absences[e.standings[i].State]
 		v.Host = e.hosts[n.Name]
 		v.Image = n.Image

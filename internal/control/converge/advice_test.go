@@ -43,8 +43,8 @@ func TestAdviceOnLastProposer(t *testing.T) {
 
 func TestAdviceOnRolloutWithoutQuorum(t *testing.T) {
 	l := pendingRollout()
-	l.node("b").Online = false
-	l.node("c").Online = false
+	l.node("b").CountsForQuorum = false
+	l.node("c").CountsForQuorum = false
 
 	l.step()
 	outcome{blocker: "To restart all at once, set spec.hibernate to true and back to false"}.check(t, l.stepAfter(15*time.Minute))

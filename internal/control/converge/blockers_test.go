@@ -12,7 +12,7 @@ import (
 func TestEachCauseBlocksOnce(t *testing.T) {
 	fail := func(v *converge.Validator, message string) {
 		v.Applied, v.Pod = true, converge.PodCurrent
-		v.Online, v.PodReady, v.PodRunning = false, false, false
+		v.CountsForQuorum, v.PodReady, v.PodRunning = false, false, false
 		v.Failure.Message = message
 	}
 

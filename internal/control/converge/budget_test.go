@@ -129,7 +129,7 @@ func TestBudgetOfNetwork(t *testing.T) {
 			[]uint64{9, 9, 9, 9, 0}, noChange, budget{NonCritical: 4, MaxUnavailable: 1, FullNodes: []string{"e"}},
 		},
 		"a full node that does not respond takes no eviction": {
-			[]uint64{9, 9, 9, 9, 0}, func(l *loop) { l.node("e").Online = false },
+			[]uint64{9, 9, 9, 9, 0}, func(l *loop) { l.node("e").CountsForQuorum = false },
 			budget{NonCritical: 4, MaxUnavailable: 1, FullNodes: []string{"e"}},
 		},
 		"a banned validator is no full node": {[]uint64{9, 9, 9, 9, 9}, (*loop).banLast, budget{NonCritical: 5, MaxUnavailable: 1}},
@@ -141,7 +141,8 @@ func TestBudgetOfNetwork(t *testing.T) {
 		},
 		"a critical key without a node allows no eviction": {[]uint64{9, 9, 9, 9, 90}, (*loop).loseLastNode, budget{NonCritical: 5}},
 		"a critical validator that does not respond takes no eviction": {
-			[]uint64{90, 1, 1}, func(l *loop) { l.node("a").Online = false }, budget{Critical: onlyA, NonCritical: 2, MaxUnavailable: 2},
+			[]uint64{90, 1, 1}, func(l *loop) { l.node("a").CountsForQuorum = false },
+			budget{Critical: onlyA, NonCritical: 2, MaxUnavailable: 2},
 		},
 		"while it is down, another copy keeps running": {
 			[]uint64{90, 1, 1}, func(l *loop) { takeDown(l.node("a")) }, budget{Critical: onlyA, NonCritical: 2, MaxUnavailable: 1},

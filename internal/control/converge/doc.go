@@ -22,6 +22,35 @@
 // Less knowledge never permits more: a node whose state is unknown is not restarted, and does not count for the
 // restart of another.
 //
+// # When a node is up
+//
+// There are four predicates for that. All require a response, and the last one implies the others. Commands have only the
+// stored status, and thus no IsCaughtUp.
+//
+//	predicate               it holds if the node       it decides
+//
+//	ValidatorStatus.Online  responds                   whether another node has the chain before a replacement or a
+//	                                                   wipe; where a port forward leads; whether blocks are lost
+//
+//	conditions.IsPresent    responds, and its peers    whether a refused fault or replacement waits for a late voter;
+//	                        find it neither behind     whether a halt is a planned pause; the outlook of a fault; the
+//	                        nor silent                 metric validators_online
+//
+//	IsCaughtUp              is ready and votes by its  whether a test begins in a cluster; whether a test finds a node
+//	(poll.CaughtUp)         own status, and has the    healthy; whether an upgrade of the operator has settled; whether a
+//	                        blocks that the others     laptop knows the chain; how soon the next poll follows
+//	                        had a moment ago
+//
+//	CountsForQuorum         has caught up, reaches a   in Step: restarts, trials, maintenance, stake changes,
+//	(liveness.Standing;     quorum, and neither its    evictions, moves and the last copy of a block; elsewhere: which
+//	Voting in the status)   peers nor a fault show     node gets the authority's records; whether a node has started;
+//	                        that its votes are lost    whether the chain needs the votes of a replaced validator
+//
+// Messages to users say "online" for any of them. In the client API, message.Validator.Online only means that the
+// reporting node has a connection to the validator.
+//
+// # Files
+//
 // Read the files in this order:
 //
 //	state.go           input and policy

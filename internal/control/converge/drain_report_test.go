@@ -83,9 +83,9 @@ func TestWaitingDrainIsReported(t *testing.T) {
 func TestOnlyProgressPostponesTheReport(t *testing.T) {
 	for want, eachMinute := range map[string]func(*loop){
 		"stalled": func(l *loop) {
-			l.node("b").Online = true
+			l.node("b").CountsForQuorum = true
 			l.step()
-			l.node("b").Online = false
+			l.node("b").CountsForQuorum = false
 		},
 		"waits": func(l *loop) {
 			l.node("b").HasNewVolume = true

@@ -55,10 +55,10 @@ func findProposers(set []StakeRange, waits []uint64) (p proposers) {
 	return p
 }
 
-func (p proposers) areOnline(isOnline func(int) bool) bool {
-	isOffline := func(i int) bool { return !isOnline(i) }
+func (p proposers) areCounted(counts func(int) bool) bool {
+	isMissing := func(i int) bool { return !counts(i) }
 
-	return !slices.ContainsFunc(p.allOf, isOffline) && (len(p.anyOf) == 0 || slices.ContainsFunc(p.anyOf, isOnline))
+	return !slices.ContainsFunc(p.allOf, isMissing) && (len(p.anyOf) == 0 || slices.ContainsFunc(p.anyOf, counts))
 }
 
 // maxUnavailable returns how many of some validators can be offline in any combination.
@@ -66,17 +66,17 @@ func (p proposers) maxUnavailable(validators []int) int {
 	isOther := func(i int) bool { return !slices.Contains(validators, i) }
 
 	switch {
-	case p.areOnline(isOther):
+	case p.areCounted(isOther):
 		return len(validators)
-	case proposers{allOf: p.allOf}.areOnline(isOther):
+	case proposers{allOf: p.allOf}.areCounted(isOther):
 		return len(p.anyOf) - 1
 	}
 	return 0
 }
 
 // hasProposer reports whether some validators can propose at every height, with all stakes of the forecast.
-func (f Forecast) hasProposer(isOnline func(int) bool) bool {
-	return !slices.ContainsFunc(f.sets, func(set []StakeRange) bool { return !findProposers(set, f.drawWaits).areOnline(isOnline) })
+func (f Forecast) hasProposer(counts func(int) bool) bool {
+	return !slices.ContainsFunc(f.sets, func(set []StakeRange) bool { return !findProposers(set, f.drawWaits).areCounted(counts) })
 }
 
 // keepsQuorum reports whether some of the validators of a forecast can make blocks with all of its stakes.

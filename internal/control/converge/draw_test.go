@@ -49,16 +49,16 @@ func TestLastProposerRestartsIfNoBlockComes(t *testing.T) {
 }
 
 func TestRemovalKeepsAProposer(t *testing.T) {
-	for _, isOtherOnline := range []bool{false, true} {
+	for _, otherCounts := range []bool{false, true} {
 		s := grownState(2)
 		s.Desired = s.Desired[1:]
 		s.Validators[0].Stake, s.Validators[0].IsLeaving = 0, true
-		s.Validators[1].Online = isOtherOnline
+		s.Validators[1].CountsForQuorum = otherCounts
 
 		a := converge.Step(*s, &converge.Memory{}, converge.Cluster)
 		waits := strings.Contains(strings.Join(a.Progress, "; "), "once the new validators can propose")
-		if (len(a.Records) > 0) != isOtherOnline || waits == isOtherOnline {
-			t.Errorf("other founder online: %v: %+v", isOtherOnline, a)
+		if (len(a.Records) > 0) != otherCounts || waits == otherCounts {
+			t.Errorf("other founder online: %v: %+v", otherCounts, a)
 		}
 	}
 }
@@ -99,7 +99,7 @@ func TestFullNodeIsNoProposer(t *testing.T) {
 
 func TestLastProposerCanChangeItsStake(t *testing.T) {
 	l := &loop{State: grownState(2), policy: converge.Cluster}
-	l.node("b").Online = false
+	l.node("b").CountsForQuorum = false
 	l.setStake("a", 10)
 
 	outcome{records: "a 10"}.check(t, l.step())
@@ -112,11 +112,11 @@ func TestJoinKeepsABannedProposer(t *testing.T) {
 	l.Chain.Staking.Validators = l.Chain.Staking.Validators[:2]
 	l.pool("a").State, l.pool("a").BannedAt = message.ValidatorBanned, 1
 
-	l.node("b").Online = false
+	l.node("b").CountsForQuorum = false
 	if records := l.step().Records; len(records) > 0 {
 		t.Errorf("%v can leave only b in the draw", records)
 	}
 
-	l.node("b").Online = true
+	l.node("b").CountsForQuorum = true
 	outcome{records: "c 50"}.check(t, l.step())
 }

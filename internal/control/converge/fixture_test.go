@@ -18,7 +18,7 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// healthyState returns a network with staking whose validators a, b, c and so on are online and up to date.
+// healthyState returns a network with staking whose validators a, b, c and so on count, and are up to date.
 func healthyState(stakes ...uint64) *converge.State {
 	now := time.Unix(1000, 0)
 	s := &converge.State{
@@ -30,7 +30,7 @@ func healthyState(stakes ...uint64) *converge.State {
 	for i, stake := range stakes {
 		name, key := string(rune('a'+i)), types.PublicKey{byte(i + 1)}
 		s.Validators = append(s.Validators, converge.Validator{
-			Name: name, Key: key, Stake: stake, Online: true, HasRun: true,
+			Name: name, Key: key, Stake: stake, CountsForQuorum: true, HasRun: true,
 			Applied: true, Pod: converge.PodCurrent, PodRunning: true, PodReady: true,
 		})
 		if stake == 0 {
@@ -62,7 +62,9 @@ func outdate(s *converge.State) {
 	}
 }
 
-func takeDown(v *converge.Validator) { v.Online, v.PodReady, v.PodRunning = false, false, false }
+func takeDown(v *converge.Validator) {
+	v.CountsForQuorum, v.PodReady, v.PodRunning = false, false, false
+}
 
 // crash makes the pod fail for a reason that does not end by itself.
 func crash(v *converge.Validator) {

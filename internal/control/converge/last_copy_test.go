@@ -48,7 +48,7 @@ func TestBudgetHoldsOnlyTheLastCopy(t *testing.T) {
 		held   string
 	}{
 		"the only node":          {single, noChange, "a"},
-		"it is not ready":        {single, func(l *loop) { l.node("a").Online, l.node("a").PodReady = false, false }, "a"},
+		"it is not ready":        {single, func(l *loop) { l.node("a").CountsForQuorum, l.node("a").PodReady = false, false }, "a"},
 		"its volume is unread":   {single, func(l *loop) { l.placeOf("a").Volume = hosts.UnknownVolume }, "a"},
 		"the network is paused":  {single, func(l *loop) { l.Spec.Paused = true }, "a"},
 		"it is suspended":        {single, func(l *loop) { l.Spec.Hibernate = true }, ""},
@@ -61,7 +61,7 @@ func TestBudgetHoldsOnlyTheLastCopy(t *testing.T) {
 		"or stuck in a young chain": {withFullNode, func(l *loop) {
 			l.keepAllBlocks()
 			l.Stored.Status.Height, l.node("a").Height = 15, 15
-			l.node("b").Online, l.node("b").Height = false, 0
+			l.node("b").CountsForQuorum, l.node("b").Height = false, 0
 		}, "a"},
 
 		"all keep all blocks":   {four, (*loop).keepAllBlocks, ""},

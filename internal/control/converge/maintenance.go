@@ -63,7 +63,7 @@ func (m *maintenanceMemory) excuse(s *State, step *RolloutStep, isEnding func(Va
 		case v.IsStopped:
 		case isHealthy && v.Name == next.Name, s.isLate(v):
 			excused.Begin = append(excused.Begin, v.Key)
-		case isEnding(v), !v.Online:
+		case isEnding(v), !v.CountsForQuorum:
 			excused.Keep = append(excused.Keep, v.Key)
 		}
 	}

@@ -28,14 +28,14 @@ func TestMaintenanceCoversARestart(t *testing.T) {
 	l.pool("a").Maintenance = true
 	outcome{release: "a"}.check(t, l.step())
 
-	a.Applied = true // the old pod is still online
+	a.Applied = true // the old pod still counts
 	outcome{progress: "waiting for a"}.check(t, l.step())
 
 	update(a)
-	a.Online = false
+	a.CountsForQuorum = false
 	outcome{progress: "waiting for a"}.check(t, l.step())
 
-	a.Online = true
+	a.CountsForQuorum = true
 	outcome{records: "a 9, b 9 excused", progress: awaitsExcuse + "b"}.check(t, l.step())
 }
 

@@ -50,7 +50,7 @@ func (memory *moveMemory) update(s *State, a *Actions) (onTime []string) {
 			Placement:    v.Placement,
 			IsRemembered: isRemembered, IsRecent: s.Time.Sub(begun.at) < move.ClaimDelay,
 			IsOverdue: s.Time.Sub(begun.advancedAt) >= move.Timeout,
-			HasOldPod: podID(v) == begun.oldPod, IsRunning: v.PodRunning, IsUp: v.Online && v.PodReady, IsStopped: v.IsStopped,
+			HasOldPod: podID(v) == begun.oldPod, IsRunning: v.PodRunning, IsUp: v.CountsForQuorum && v.PodReady, IsStopped: v.IsStopped,
 		}.Step()
 
 		if step.IsUnderWay {
@@ -91,7 +91,7 @@ func (memory *moveMemory) schedule(movable []Validator, check moveCheck, step *R
 		step.wait("the next restart waits for that move")
 	}
 
-	delay := move.Delay(due.Placement, due.Online || due.Height > 0)
+	delay := move.Delay(due.Placement, due.CountsForQuorum || due.Height > 0)
 	waited := memory.due.update(dueMove{podID(due), delay}, s.Time)
 	if waited == 0 {
 		memory.head = archive.HeadWatch{}

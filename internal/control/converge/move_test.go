@@ -166,7 +166,7 @@ func TestWhoLeavesADrainingHost(t *testing.T) {
 	moveCases{
 		"a cordon":          {four, noChange, moveResult{moved: "a", report: "moving a off host host-a"}},
 		"a full node":       {[]uint64{0, 9}, noChange, movesA},
-		"a failed probe":    {four, func(l *loop) { l.node("a").Online, l.node("a").PodReady = false, false }, movesA},
+		"a failed probe":    {four, func(l *loop) { l.node("a").CountsForQuorum, l.node("a").PodReady = false, false }, movesA},
 		"a ban":             {four, func(l *loop) { l.stored("a").Staking.State = v1alpha1.ValidatorBanned }, movesA},
 		"a rollout":         {seven, func(l *loop) { outdate(l.State) }, movesA},
 		"the smaller stake": {[]uint64{9, 8, 9, 9}, func(l *loop) { cordon(l.node("b")) }, moveResult{moved: "b"}},
@@ -226,7 +226,7 @@ func TestWhatAMoveWaitsFor(t *testing.T) {
 		}, waitsFor("b must first")},
 		"a fault keeps its node away": {seven, func(l *loop) {
 			l.partition("acdefg", "b")
-			l.node("b").Online = false
+			l.node("b").CountsForQuorum = false
 			l.node("b").HasNewVolume = true
 		}, movesA},
 
@@ -353,7 +353,7 @@ func TestStopsOfATestEndNoDrain(t *testing.T) {
 
 func TestSilentNodeMovesOnlyIfItsHostStaysReady(t *testing.T) {
 	l := movingLoop(four...)
-	l.node("a").Online, l.node("a").Height = false, 0
+	l.node("a").CountsForQuorum, l.node("a").Height = false, 0
 	l.step()
 
 	if early, due := l.stepAfter(hosts.NoticeTime-1), l.stepAfter(1); len(early.Move) > 0 || len(due.Move) != 1 {
@@ -398,7 +398,7 @@ func TestNothingLetsTheOnlyArchiveGo(t *testing.T) {
 	}
 }
 
-// The view still shows the pod as online, but no longer the cordon.
+// The view still shows that the pod counts, but no longer the cordon.
 func TestMovedValidatorStaysInMaintenance(t *testing.T) {
 	l := movingLoop(9, 9, 9, 9)
 	l.Jails = true

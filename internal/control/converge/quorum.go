@@ -25,29 +25,29 @@ func (s StakeRange) weight() uint64 { return 2*s.High + s.Low }
 
 // stakeTotals sums up stakes for the worst case: the maximum of offline validators, and the minimum
 // of the others.
-type stakeTotals struct{ online, total uint64 }
+type stakeTotals struct{ counted, total uint64 }
 
-func (t *stakeTotals) addOnline(s StakeRange)  { t.online += s.Low; t.total += s.Low }
-func (t *stakeTotals) addOffline(s StakeRange) { t.total += s.High }
-func (t *stakeTotals) isQuorum() bool          { return quorum.IsReached(t.online, t.total) }
+func (t *stakeTotals) addCounted(s StakeRange)   { t.counted += s.Low; t.total += s.Low }
+func (t *stakeTotals) addUncounted(s StakeRange) { t.total += s.High }
+func (t *stakeTotals) isQuorum() bool            { return quorum.IsReached(t.counted, t.total) }
 
-// margin is positive if a quorum is online.
-func (t *stakeTotals) margin() int64 { return quorum.Margin(t.online, t.total) }
+// margin is positive if the counted stake is a quorum.
+func (t *stakeTotals) margin() int64 { return quorum.Margin(t.counted, t.total) }
 
-// sumStakes sums up a set of stakes, of which those at some indexes are online.
-func sumStakes(set []StakeRange, isOnline func(int) bool) *stakeTotals {
+// sumStakes sums up a set of stakes, of which those at some indexes count.
+func sumStakes(set []StakeRange, counts func(int) bool) *stakeTotals {
 	var t stakeTotals
 	for i, s := range set {
-		if isOnline(i) {
-			t.addOnline(s)
+		if counts(i) {
+			t.addCounted(s)
 		} else {
-			t.addOffline(s)
+			t.addUncounted(s)
 		}
 	}
 	return &t
 }
 
-// isCritical reports whether the quorum needs a validator even if all others are online.
+// isCritical reports whether the quorum needs a validator even if all others count.
 func isCritical(set []StakeRange, validator int) bool {
 	return set[validator].High > 0 && !sumStakes(set, func(i int) bool { return i != validator }).isQuorum()
 }

@@ -31,9 +31,9 @@ func (a *Actions) await(n need) { a.need = max(a.need, n) }
 
 // needOfChanges returns what the open changes of stake wait for, given their order.
 func needOfChanges(s *State, order Changes, open []topology.StakeChange) need {
-	online := s.stakes(isOnline).Online
-	lacksJoiningNode := slices.ContainsFunc(open, func(c topology.StakeChange) bool { return isWaitingForNode(c, online) })
-	lacksVoters := order.BlockedReason != "" && !s.areAllOnline() // if all are online, the cause is a jail term
+	counted := s.stakes(countsForQuorum).CountsForQuorum
+	lacksJoiningNode := slices.ContainsFunc(open, func(c topology.StakeChange) bool { return isWaitingForNode(c, counted) })
+	lacksVoters := order.BlockedReason != "" && !s.allCountForQuorum() // if all count, the cause is a jail term
 
 	switch {
 	case len(order.Send) > 0:
@@ -47,7 +47,7 @@ func needOfChanges(s *State, order Changes, open []topology.StakeChange) need {
 // needOfWeights returns what a change waits for that needs the weights to settle. With staking, no number of blocks ends
 // an epoch while the new weights lack the signatures of a quorum.
 func needOfWeights(s *State) need {
-	if staking := s.chain().Staking; staking != nil && len(staking.Awaited) > 0 && !s.areAllOnline() {
+	if staking := s.chain().Staking; staking != nil && len(staking.Awaited) > 0 && !s.allCountForQuorum() {
 		return needsNodes
 	}
 

@@ -76,7 +76,7 @@ func TestRemedies(t *testing.T) {
 		}, `"kubectl posnet status"`},
 		"a second edit before the first vote": {func(l *loop) {
 			l.policy = converge.Cluster
-			l.restartFirst(liveness.Standing{Counts: true, IsUnheard: true})
+			l.restartFirst(liveness.Standing{CountsForQuorum: true, IsUnheard: true})
 			outdate(l.State)
 			l.setStake("b", 8)
 			l.pool("b").ConfiguredStake = 8
@@ -132,7 +132,7 @@ func (l *loop) restartFirst(standing liveness.Standing) {
 }
 
 func TestFirstVoteDuringLongInterval(t *testing.T) {
-	waiting := liveness.Standing{Counts: true, IsUnheard: true, AwaitsInterval: true}
+	waiting := liveness.Standing{CountsForQuorum: true, IsUnheard: true, AwaitsInterval: true}
 	silent := liveness.Standing{State: liveness.Silent, IsUnheard: true, AwaitsInterval: true}
 
 	for name, tt := range map[string]struct {

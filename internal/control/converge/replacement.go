@@ -124,7 +124,7 @@ func (r Replacement) Risk() string {
 // timed out; empty: there is none. It can be one of the same step, which then gets a step of its own.
 func (r Replacement) LateVoter() string {
 	for _, v := range r.network.Status.ValidatorStatuses {
-		seemsHealthy := v.Online && v.Absence == "" && v.EffectiveStake > 0 && !slices.Contains(r.down, v.Name)
+		seemsHealthy := conditions.IsPresent(v) && v.EffectiveStake > 0 && !slices.Contains(r.down, v.Name)
 		if seemsHealthy && v.Name != r.validator.Name && !r.keepsVoting(v) {
 			return v.Name
 		}
@@ -149,7 +149,7 @@ func (r Replacement) StartingVoter() (name string, exists bool) {
 	return "", false
 }
 
-// LeavesCopy reports whether another node that is online has the chain.
+// LeavesCopy reports whether another node that responds has the chain.
 func (r Replacement) LeavesCopy() bool {
 	return slices.ContainsFunc(r.network.Status.ValidatorStatuses, func(v v1alpha1.ValidatorStatus) bool {
 		hasHead := r.remains(v) && v.Online && v.Height >= r.network.Status.Height

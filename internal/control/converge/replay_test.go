@@ -10,7 +10,7 @@ import (
 // replayFor lets a node execute some blocks in each minute of an hour, and returns the last step.
 func (l *loop) replayFor(name string, blocksPerMinute uint64) (a converge.Actions) {
 	v := l.node(name)
-	v.Online, v.PodReady, v.Height, v.OldestBlock = false, false, 1, 1
+	v.CountsForQuorum, v.PodReady, v.Height, v.OldestBlock = false, false, 1, 1
 
 	for range 60 {
 		v.Height += blocksPerMinute

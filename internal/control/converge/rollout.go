@@ -40,7 +40,7 @@ type RolloutStep struct {
 }
 
 // Next returns the next step. Some pods are released at once: see needsNoTurn.
-// The others follow one at a time, each after the previous one is online: first those that are offline, then by
+// The others follow one at a time, each after the previous one counts again: first those that are offline, then by
 // ascending stake. The result is the same until the state changes.
 func (r Rollout) Next() RolloutStep {
 	var step RolloutStep
@@ -61,7 +61,7 @@ func (r Rollout) Next() RolloutStep {
 			}
 		case r.isUpdating(v):
 			updating = append(updating, v)
-			if v.Pod == PodOld && !v.Online && !v.isIrreplaceable() {
+			if v.Pod == PodOld && !v.CountsForQuorum && !v.isIrreplaceable() {
 				step.Delete = append(step.Delete, v.Name)
 			}
 		}
@@ -177,7 +177,7 @@ func (r Rollout) nextCandidate(pending []Validator) Validator {
 			return 2
 		case r.Forecast.critical[r.index(v)]:
 			return 5
-		case !v.Online && !v.Unknown:
+		case !v.CountsForQuorum && !v.Unknown:
 			return 3
 		}
 		return 4
@@ -196,7 +196,7 @@ func (r Rollout) tryRestart(v Validator, step *RolloutStep) {
 	isCritical := r.Forecast.critical[i]
 	isOther := func(k int) bool { return k != i }
 	isLeft := func(k int) bool {
-		isUp := k < len(r.Validators) && r.Validators[k].Online && r.Validators[k].Name != r.previous
+		isUp := k < len(r.Validators) && r.Validators[k].CountsForQuorum && r.Validators[k].Name != r.previous
 		return k != i && (isUp || r.Policy.QuickRestarts)
 	}
 	left := r.Forecast.shortfall(isLeft)
@@ -229,12 +229,12 @@ func (r Rollout) tryRestart(v Validator, step *RolloutStep) {
 	case left == nil:
 		step.need = needsWeights
 		step.Waiting = "restarting " + v.Name + " could pause the chain. Waiting until the new validators can propose"
-	case slices.Contains(names(r.Validators, Validator.owesFirstVote), r.previous): // it is online, but does not count yet
+	case slices.Contains(names(r.Validators, Validator.owesFirstVote), r.previous): // its peers have yet to receive a vote
 		step.awaitVotes([]string{r.previous})
 	default:
 		step.need = needsNodes
 		step.Waiting = fmt.Sprintf("restarting %s would leave %d of a total stake of %d online; more than two thirds "+
-			"are required. Waiting for more validators to be online", v.Name, left.online, left.total)
+			"are required. Waiting for more validators to be online", v.Name, left.counted, left.total)
 	}
 }
 

@@ -12,7 +12,7 @@ import (
 // or they would be restarted first, so nothing else reports that they may never come back.
 const quorumTimeout = 15 * time.Minute
 
-// quorumTimer measures how long a rollout has waited for validators to be online, or for a host.
+// quorumTimer measures how long a rollout has waited for validators to count, or for a host.
 type quorumTimer struct {
 	since time.Time // zero: it does not wait
 }
@@ -52,11 +52,11 @@ func (l *lastRestart) record(v Validator, now time.Time, p Policy) {
 	*l = lastRestart{name: v.Name, instance: v.Instance, deadline: now.Add(cmp.Or(p.RestartTimeout, maxViewLag))}
 }
 
-// pending returns the name of the validator until a new pod of it is online, or its time is up. The time
+// pending returns the name of the validator until a new pod of it counts, or its time is up. The time
 // does not end for a pod that follows the chain without voting.
 func (l *lastRestart) pending(s *State) string {
 	isNewPod := func(v Validator) bool { return v.Name == l.name && v.Instance != l.instance }
-	isBack := func(v Validator) bool { return isNewPod(v) && v.Online && !v.IsUnheard }
+	isBack := func(v Validator) bool { return isNewPod(v) && v.CountsForQuorum && !v.IsUnheard }
 	lacksVotes := func(v Validator) bool { return isNewPod(v) && (v.owesFirstVote() || v.neverVotes()) }
 
 	isOver := !s.Time.Before(l.deadline) && !slices.ContainsFunc(s.Validators, lacksVotes)
@@ -68,7 +68,7 @@ func (l *lastRestart) pending(s *State) string {
 }
 
 // endingPods are the pods that were released or moved, with the time until which a view may not show that. Such a
-// pod can come online for a moment, and must not get stake then.
+// pod can count for a moment, and must not get stake then.
 type endingPods map[string]time.Time
 
 func podID(v Validator) string { return v.Name + "/" + v.Instance }

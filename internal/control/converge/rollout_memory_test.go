@@ -14,7 +14,7 @@ import (
 func TestLaptopWaitsForThePreviousRestart(t *testing.T) {
 	const timeout = 15 * time.Second
 	waits, continues := outcome{progress: "1 of 4 validators have the new configuration; waiting for a"}, outcome{release: "b"}
-	online := liveness.Standing{Counts: true}
+	counting := liveness.Standing{CountsForQuorum: true}
 
 	for name, tt := range map[string]struct {
 		standing                liveness.Standing
@@ -22,13 +22,13 @@ func TestLaptopWaitsForThePreviousRestart(t *testing.T) {
 		elapsed                 time.Duration
 		want                    outcome
 	}{
-		"it is back":                {standing: online, want: continues},
-		"the old process is online": {standing: online, isOldProcess: true, want: waits},
-		"it is offline":             {elapsed: timeout - 1, want: waits},
-		"its time is up":            {elapsed: timeout, want: continues},
-		"the user has stopped it":   {isStopped: true, want: outcome{release: "b", stop: "a"}},
+		"it is back":              {standing: counting, want: continues},
+		"the old process counts":  {standing: counting, isOldProcess: true, want: waits},
+		"it is offline":           {elapsed: timeout - 1, want: waits},
+		"its time is up":          {elapsed: timeout, want: continues},
+		"the user has stopped it": {isStopped: true, want: outcome{release: "b", stop: "a"}},
 		"it owes its first vote": {
-			standing: liveness.Standing{Counts: true, IsUnheard: true}, elapsed: timeout,
+			standing: liveness.Standing{CountsForQuorum: true, IsUnheard: true}, elapsed: timeout,
 			want: outcome{progress: "no vote of a has arrived"},
 		},
 		"its votes do not arrive": {
@@ -128,7 +128,7 @@ func TestWaitForValidatorsBlocksAfterFifteenMinutes(t *testing.T) {
 		message string
 	}{
 		"too few are online": {
-			func(l *loop, waits bool) { l.node("b").Online, l.node("c").Online = !waits, !waits },
+			func(l *loop, waits bool) { l.node("b").CountsForQuorum, l.node("c").CountsForQuorum = !waits, !waits },
 			"Waiting for more validators to be online. To restart all at once, set spec.hibernate",
 		},
 		"a first vote is missing": {

@@ -23,10 +23,12 @@ func TestOrderOfRestarts(t *testing.T) {
 		"the least stake first":       {noChange, outcome{release: "a", progress: "0 of 7"}},
 		"a new one needs none":        {func(l *loop) { l.node("a").IsNew = true }, outcome{release: "b", progress: "0 of 6"}},
 		"one that cannot start, last": {func(l *loop) { l.node("a").CannotRestart = "no key" }, outcome{release: "b"}},
-		"a ready pod that is offline": {func(l *loop) { l.node("g").Online = false }, outcome{release: "g"}},
-		"not one that may be online":  {func(l *loop) { l.node("g").Online, l.node("g").Unknown = false, true }, outcome{release: "a"}},
+		"a ready pod that is offline": {func(l *loop) { l.node("g").CountsForQuorum = false }, outcome{release: "g"}},
+		"not one that may count": {
+			func(l *loop) { l.node("g").CountsForQuorum, l.node("g").Unknown = false, true }, outcome{release: "a"},
+		},
 		"one that is down, before a ready pod": {func(l *loop) {
-			l.node("a").Online = false
+			l.node("a").CountsForQuorum = false
 			takeDown(l.node("g"))
 		}, outcome{release: "g"}},
 		"one that is down after its release, before all": {func(l *loop) {
@@ -34,7 +36,7 @@ func TestOrderOfRestarts(t *testing.T) {
 			takeDown(l.node("g"))
 			l.node("g").IsReleased = true
 		}, outcome{release: "g"}},
-		"not one that is online after its release": {func(l *loop) { l.node("g").IsReleased = true }, outcome{release: "a"}},
+		"not one that counts after its release": {func(l *loop) { l.node("g").IsReleased = true }, outcome{release: "a"}},
 	}.run(t, longRollout)
 }
 
@@ -127,7 +129,7 @@ func TestRolloutEndsWithTheLastOldPod(t *testing.T) {
 	}
 }
 
-// In each case, a is on trial and not online yet. The pod of g does not start with the earlier template.
+// In each case, a is on trial and does not count yet. The pod of g does not start with the earlier template.
 func TestStuckPodGetsOnlyATemplateThatIsNotInDoubt(t *testing.T) {
 	const stuck = "g crashes"
 
@@ -155,7 +157,7 @@ func TestStuckPodGetsOnlyATemplateThatIsNotInDoubt(t *testing.T) {
 
 		a := l.node("a")
 		update(a)
-		a.IsReleased, a.Online, a.ReadyFor = true, false, time.Minute
+		a.IsReleased, a.CountsForQuorum, a.ReadyFor = true, false, time.Minute
 		return l
 	})
 }

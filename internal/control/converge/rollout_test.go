@@ -24,7 +24,7 @@ func parseNetwork(t *testing.T, allowQuorumLoss bool, words ...string) converge.
 			t.Fatalf("%q: %v", word, err)
 		}
 		v := converge.Validator{
-			Name: string(rune('a' + i)), Online: rest[0] != 'd', PodReady: rest[0] == 'o', Applied: rest[1] == 'n',
+			Name: string(rune('a' + i)), CountsForQuorum: rest[0] != 'd', PodReady: rest[0] == 'o', Applied: rest[1] == 'n',
 		}
 		v.Failure.Message = failure
 		switch rest[2] {
@@ -151,7 +151,7 @@ func TestNextStepStakeRange(t *testing.T) {
 
 func TestRolloutAwaitsFirstVote(t *testing.T) {
 	for want, standing := range map[string]liveness.Standing{
-		"no vote of d has arrived":         {Counts: true, IsUnheard: true},
+		"no vote of d has arrived":         {CountsForQuorum: true, IsUnheard: true},
 		"its peers receive no votes of it": {State: liveness.Silent, IsUnheard: true},
 	} {
 		r := parseNetwork(t, true, "25ooo", "25ooo", "25ooo", "1onn")

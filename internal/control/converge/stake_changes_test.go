@@ -28,9 +28,9 @@ func key(name string) types.PublicKey {
 // key.
 func parseStakes(t *testing.T, online, chain, desired string) converge.Stakes {
 	t.Helper()
-	s := converge.Stakes{Online: map[types.PublicKey]bool{}}
+	s := converge.Stakes{CountsForQuorum: map[types.PublicKey]bool{}}
 	for _, name := range strings.Fields(online) {
-		s.Online[key(name)] = true
+		s.CountsForQuorum[key(name)] = true
 	}
 	each := func(list string, f func(name string, stake uint64)) {
 		for _, one := range strings.Split(list, ", ") {
@@ -118,10 +118,10 @@ func TestChanges(t *testing.T) {
 
 // In a network with the maximum number of validators, one has to leave before another one joins.
 func TestChangesAtMaxValidators(t *testing.T) {
-	s := converge.Stakes{Online: map[types.PublicKey]bool{key("new"): true}}
+	s := converge.Stakes{CountsForQuorum: map[types.PublicKey]bool{key("new"): true}}
 	for i := range types.MaxValidators {
 		name := fmt.Sprint("v", i)
-		s.Online[key(name)] = true
+		s.CountsForQuorum[key(name)] = true
 		s.Chain.Validators = append(s.Chain.Validators, message.Validator{Name: name, Key: key(name), Stake: 1, EffectiveStake: 1})
 		s.Desired = append(s.Desired, genesis.Validator{Name: name, Key: key(name), Stake: 1})
 	}
@@ -159,9 +159,9 @@ func (c *fakeChain) isQuorum(stakes map[string]uint64) bool {
 }
 
 func (c *fakeChain) stakes(desired map[string]uint64) converge.Stakes {
-	s := converge.Stakes{Online: map[types.PublicKey]bool{}}
+	s := converge.Stakes{CountsForQuorum: map[types.PublicKey]bool{}}
 	for _, name := range testNames {
-		s.Online[key(name)] = c.online[name]
+		s.CountsForQuorum[key(name)] = c.online[name]
 		if c.newest[name]+c.previous[name] > 0 {
 			s.Chain.Validators = append(s.Chain.Validators, message.Validator{
 				Name: name, Key: key(name), VRFKey: key(name + "/vrf"), Stake: c.newest[name], EffectiveStake: c.previous[name],

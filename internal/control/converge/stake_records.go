@@ -103,7 +103,9 @@ func (m *recordMemory) departed(s *State) []string {
 		height := min(s.Chain.Set.Height, cmp.Or(earlier[v.Name], s.Chain.Set.Height))
 		m.goneAt[v.Name] = height
 
-		keepsBlocks := func(other Validator) bool { return other.Online && other.Height+1 >= height && other.VolumeLoss == "" }
+		keepsBlocks := func(other Validator) bool {
+			return other.CountsForQuorum && other.Height+1 >= height && other.VolumeLoss == ""
+		}
 
 		return s.isQuorum(keepsBlocks)
 	})
@@ -170,9 +172,9 @@ func (m *recordMemory) plan(s *State, a *Actions) (send, retry []topology.StakeC
 		}
 	}
 
-	stakes := s.stakes(func(v Validator) bool { return v.Online && !slices.Contains(a.restarting, v.Name) })
+	stakes := s.stakes(func(v Validator) bool { return v.CountsForQuorum && !slices.Contains(a.restarting, v.Name) })
 	changes := stakes.order(open)
-	isCertain := s.hasQuorum() || s.areAllOnline() // see departed
+	isCertain := s.hasQuorum() || s.allCountForQuorum() // see departed
 	if changes.BlockedReason != "" && isCertain {
 		if best := s.stakesAfterWaiting().order(open); best.BlockedReason != "" {
 			a.block(conditions.ReasonStakeChangeBlocked, best.BlockedReason)
@@ -196,7 +198,7 @@ func (m *recordMemory) plan(s *State, a *Actions) (send, retry []topology.StakeC
 	return changes.Send, retry[:min(1, len(retry))]
 }
 
-// stakesAfterWaiting returns the input for stake changes when all nodes are online, and all jail terms are served.
+// stakesAfterWaiting returns the input for stake changes when all nodes count, and all jail terms are served.
 func (s *State) stakesAfterWaiting() Stakes {
 	stakes := s.stakes(func(Validator) bool { return true })
 	if stakes.Staking == nil {

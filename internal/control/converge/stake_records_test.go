@@ -140,9 +140,10 @@ func TestStakeChangeBlocksUnlessWaitingHelps(t *testing.T) {
 	stepCases{
 		"b returns from jail":      {noChange, outcome{progress: cause}},
 		"b is slashed to zero":     {func(l *loop) { l.pool("b").OwnStake = 0 }, blocked},
-		"b is banned, and is down": {func(l *loop) { l.pool("b").BannedAt, l.node("b").Online = 1, false }, blocked},
+		"b is banned, and is down": {func(l *loop) { l.pool("b").BannedAt, l.node("b").CountsForQuorum = 1, false }, blocked},
 		"no quorum vouches for that": {
-			func(l *loop) { l.pool("b").BannedAt, l.node("a").Online = 1, false }, outcome{progress: "blocked until a quorum is online"},
+			func(l *loop) { l.pool("b").BannedAt, l.node("a").CountsForQuorum = 1, false },
+			outcome{progress: "blocked until a quorum is online"},
 		},
 	}.run(t, func() *loop {
 		l := newLoop(9, 9)
@@ -174,10 +175,10 @@ func TestNodeIsRemovedWhenNothingCanBringItBack(t *testing.T) {
 		"the chain is unknown":    {func(l *loop) { l.Chain = nil }, leaving},
 		"the pool is unknown":     {func(l *loop) { l.Submissions.MayLackEarlier = true }, leaving},
 		"its record is pending":   {func(l *loop) { l.Submissions.Pending = []topology.StakeChange{l.record("e", 0, 9)} }, leaving},
-		"a quorum is online":      {func(l *loop) { l.node("a").Online = false }, outcome{remove: "e"}},
-		"no quorum is online":     {func(l *loop) { l.node("a").Online, l.node("b").Online = false, false }, leaving},
+		"a quorum is online":      {func(l *loop) { l.node("a").CountsForQuorum = false }, outcome{remove: "e"}},
+		"no quorum is online":     {func(l *loop) { l.node("a").CountsForQuorum, l.node("b").CountsForQuorum = false, false }, leaving},
 		"no quorum keeps its blocks": {
-			func(l *loop) { l.node("a").Online, l.node("b").VolumeLoss = false, "no claim" },
+			func(l *loop) { l.node("a").CountsForQuorum, l.node("b").VolumeLoss = false, "no claim" },
 			outcome{blocker: "no claim", progress: "e is leaving"},
 		},
 	}.run(t, func() *loop {

@@ -15,7 +15,7 @@ import (
 type stakeSimulation struct {
 	validators map[types.PublicKey]topology.StakeChange // with the last change of each
 	chain      stakeplan.Chain
-	online     map[types.PublicKey]bool
+	counted    map[types.PublicKey]bool
 	stakeTotals
 
 	// With staking, validators join and leave at once, but the other weights change at the end of the epoch.
@@ -26,7 +26,7 @@ type stakeSimulation struct {
 }
 
 func newStakeSimulation(s Stakes) *stakeSimulation {
-	m := &stakeSimulation{validators: map[types.PublicKey]topology.StakeChange{}, chain: s.chain(), online: s.Online}
+	m := &stakeSimulation{validators: map[types.PublicKey]topology.StakeChange{}, chain: s.chain(), counted: s.CountsForQuorum}
 	for _, v := range m.chain.Members().Validators {
 		m.apply(topology.StakeChange{Name: v.Name, Key: v.Key, Stake: v.Stake})
 	}
@@ -54,7 +54,7 @@ func (m *stakeSimulation) selectSendable(changes []topology.StakeChange) (select
 	}
 }
 
-// isAllowed reports whether the chain accepts a change, and a quorum is online after it or closer
+// isAllowed reports whether the chain accepts a change, and the counted stake is a quorum after it, or closer to one
 // than before.
 func (m *stakeSimulation) isAllowed(c topology.StakeChange) bool {
 	nameExists := false
@@ -82,22 +82,22 @@ func (m *stakeSimulation) isAllowed(c topology.StakeChange) bool {
 
 // removesLastProposer reports whether a change can leave only validators in the draw that are offline.
 func (m *stakeSimulation) removesLastProposer(c topology.StakeChange) bool {
-	if c.Stake > 0 || !m.online[c.Key] {
+	if c.Stake > 0 || !m.counted[c.Key] {
 		return false
 	}
 
 	var set []StakeRange
 	var waits []uint64
-	var online []bool
+	var counted []bool
 	for _, v := range m.chain.Set.Validators {
 		if _, stays := m.validators[v.Key]; stays && v.Key != c.Key {
 			set = append(set, NewStakeRange(v.Name, v.Stake))
 			waits = append(waits, drawWait(m.chain.Set, v.Key))
-			online = append(online, m.online[v.Key])
+			counted = append(counted, m.counted[v.Key])
 		}
 	}
 
-	return !findProposers(set, waits).areOnline(func(i int) bool { return online[i] })
+	return !findProposers(set, waits).areCounted(func(i int) bool { return counted[i] })
 }
 
 func (m *stakeSimulation) totalsAfter(c topology.StakeChange) stakeTotals {
@@ -119,8 +119,8 @@ func (m *stakeSimulation) totalsBeforeEpoch(c topology.StakeChange) stakeTotals 
 // add returns totals in which the weight of a validator has increased, modulo 2^64.
 func (m *stakeSimulation) add(t stakeTotals, key types.PublicKey, increase uint64) stakeTotals {
 	t.total += increase
-	if m.online[key] {
-		t.online += increase
+	if m.counted[key] {
+		t.counted += increase
 	}
 	return t
 }
@@ -149,12 +149,13 @@ func (m *stakeSimulation) explainBlocked(blocked []topology.StakeChange) string 
 	}
 	var offline []string
 	for key, v := range m.validators {
-		if !m.online[key] {
+		if !m.counted[key] {
 			offline = append(offline, v.Name)
 		}
 	}
 	slices.Sort(offline)
-	message := fmt.Sprintf("%s: blocked, because %d of a total stake of %d would be online; more than two thirds are required", topology.FormatChanges(blocked), m.stakeTotals.online, m.total)
+	message := fmt.Sprintf("%s: blocked, because %d of a total stake of %d would be online; more than two thirds are required",
+		topology.FormatChanges(blocked), m.stakeTotals.counted, m.total)
 	if len(offline) == 0 {
 		return message
 	}

@@ -49,7 +49,7 @@ func TestChangesWithStaking(t *testing.T) {
 			want: "the stake of c changes from 100 to 300|b leaves with its stake of 100 after the end of the epoch|",
 		},
 	} {
-		s := converge.Stakes{Staking: &message.Staking{}, Online: map[types.PublicKey]bool{}}
+		s := converge.Stakes{Staking: &message.Staking{}, CountsForQuorum: map[types.PublicKey]bool{}}
 		for i, stake := range tt.desired {
 			v := pool{State: active, OwnStake: 100, NextStake: 100}
 			desired := genesis.Validator{Name: string(rune('a' + i)), Key: types.PublicKey{byte(i + 1)}, Stake: stake}
@@ -61,7 +61,7 @@ func TestChangesWithStaking(t *testing.T) {
 			v.Key = desired.Key
 			v.ConfiguredStake = 100
 
-			s.Online[v.Key] = v.Name != tt.offline
+			s.CountsForQuorum[v.Key] = v.Name != tt.offline
 			s.Staking.Validators = append(s.Staking.Validators, v)
 			s.Chain.Validators = append(s.Chain.Validators,
 				message.Validator{Name: v.Name, Key: v.Key, Stake: v.NextStake, EffectiveStake: v.NextStake})

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/control/conditions"
 )
 
 // HasStartFailed reports whether the start of some node has ended between two statuses, although it does not vote.
@@ -20,7 +21,7 @@ func HasStartFailed(before, after v1alpha1.PosNetworkStatus) bool {
 // network with one validator.
 func isPlannedPause(s v1alpha1.PosNetworkStatus) bool {
 	isStarting := func(v v1alpha1.ValidatorStatus) bool { return v.Starting }
-	willVote := func(v v1alpha1.ValidatorStatus) bool { return v.Starting || (v.Online && v.Absence == "") }
+	willVote := func(v v1alpha1.ValidatorStatus) bool { return v.Starting || conditions.IsPresent(v) }
 
 	return slices.ContainsFunc(s.ValidatorStatuses, isStarting) && Liveness(&s, willVote).Halt() == nil
 }

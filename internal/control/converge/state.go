@@ -19,7 +19,7 @@ type Policy struct {
 	// A restart then waits neither for such nodes, nor for stakes to settle if the chain may pause. Nor does it wait
 	// out a long block interval for a first vote, because an edit brings no other program.
 	QuickRestarts bool
-	// RestartTimeout is how long the next restart waits for the previous node to be online, with QuickRestarts.
+	// RestartTimeout is how long the next restart waits for the previous node to count again, with QuickRestarts.
 	RestartTimeout time.Duration
 	// Revision is what messages call the settings of a node.
 	Revision string
@@ -61,7 +61,7 @@ type State struct {
 	// while one node is down. The polls would show that too late.
 	VotingGroups func(without string) map[string]int
 
-	// AwaitsChain says that the driver cannot report a change as complete, because no node that is online has reported Chain.
+	// AwaitsChain says that the driver cannot report a change as complete, because no node that has caught up has reported Chain.
 	AwaitsChain bool
 
 	PollTime    time.Time        // when the last poll ended; zero: there was none
@@ -94,11 +94,11 @@ type Validator struct {
 	IsLeaving  bool   // it is not in the spec
 	IsStopped  bool   // a test or the user wants it to be down
 
-	// By the last poll of the current pod, see package poll. If neither is true, the node is offline.
-	Online  bool
-	Unknown bool
-	HasRun  bool   // it has responded to any poll
-	Height  uint64 // of its newest block; 0 if it has not responded
+	// By the last poll of the current pod, see the table in the package comment. If neither is true, the node is offline.
+	CountsForQuorum bool
+	Unknown         bool
+	HasRun          bool   // it has responded to any poll
+	Height          uint64 // of its newest block; 0 if it has not responded
 
 	OldestBlock  uint64            // by the poll, or else by the stored status; 0 if neither has it
 	ExecutedFrom uint64            // the oldest block with its events, from the same source
@@ -137,7 +137,7 @@ type Validator struct {
 
 // WithStanding returns the validator with the result of polling its current pod.
 func (v Validator) WithStanding(s liveness.Standing) Validator {
-	v.Online = s.Counts
+	v.CountsForQuorum = s.CountsForQuorum
 	v.IsUnheard = s.IsUnheard
 	v.State = s.State
 	v.AwaitsInterval = s.AwaitsInterval
@@ -148,8 +148,8 @@ func (v Validator) WithStanding(s liveness.Standing) Validator {
 // neverVotes reports whether the pod runs, but none of its votes has arrived.
 func (v Validator) neverVotes() bool { return v.IsUnheard && v.State == liveness.Silent }
 
-// owesFirstVote reports whether the pod is online, but has yet to show that it votes.
-func (v Validator) owesFirstVote() bool { return v.IsUnheard && v.Online }
+// owesFirstVote reports whether the pod counts for the quorum, but has yet to show that it votes.
+func (v Validator) owesFirstVote() bool { return v.IsUnheard && v.CountsForQuorum }
 
 // isUnderFault reports whether the node is kept from voting on purpose.
 func (v Validator) isUnderFault() bool { return v.IsStopped || v.State.IsFault() }
@@ -159,7 +159,7 @@ func (v Validator) isDispensable() bool { return !v.mayVote() || v.State.IsAbsen
 
 // mayVote reports whether stopping the node can take votes from the chain. A ready pod counts although it does not
 // respond, because only the way from the poller may be broken.
-func (v Validator) mayVote() bool { return v.Online || v.PodReady }
+func (v Validator) mayVote() bool { return v.CountsForQuorum || v.PodReady }
 
 // isStuck reports whether the pod does not start, so that replacing it costs nothing.
 func (v Validator) isStuck() bool { return v.Failure.Message != "" && !v.mayVote() }
@@ -207,28 +207,28 @@ func (s *State) chain() stakeplan.Chain {
 	return *s.Chain
 }
 
-// stakes returns the input for stake changes, in which some nodes count as online. The chain must be known.
-func (s *State) stakes(isOnline func(Validator) bool) Stakes {
-	online := map[types.PublicKey]bool{}
+// stakes returns the input for stake changes, in which some nodes count for the quorum. The chain must be known.
+func (s *State) stakes(counts func(Validator) bool) Stakes {
+	counted := map[types.PublicKey]bool{}
 	for _, v := range s.Validators {
-		if isOnline(v) {
-			online[v.Key] = true
+		if counts(v) {
+			counted[v.Key] = true
 		}
 	}
 
-	return Stakes{Chain: s.Chain.Set, Staking: s.Chain.Staking, Desired: s.Desired, Online: online}
+	return Stakes{Chain: s.Chain.Set, Staking: s.Chain.Staking, Desired: s.Desired, CountsForQuorum: counted}
 }
 
-// hasQuorum reports whether the chain is known, and can make blocks with the nodes that are online.
-func (s *State) hasQuorum() bool { return s.isQuorum(isOnline) }
+// hasQuorum reports whether the chain is known, and can make blocks with the nodes that count for the quorum.
+func (s *State) hasQuorum() bool { return s.isQuorum(countsForQuorum) }
 
 // isQuorum is like hasQuorum, with other nodes.
 func (s *State) isQuorum(counts func(Validator) bool) bool {
 	if s.Chain == nil {
 		return false
 	}
-	online := s.stakes(counts).Online
-	state := func(v message.Validator) liveness.State { return liveness.VotingIf(online[v.Key]) }
+	counted := s.stakes(counts).CountsForQuorum
+	state := func(v message.Validator) liveness.State { return liveness.VotingIf(counted[v.Key]) }
 
 	return liveness.FromValidators(s.Chain.Set, state).Halt() == nil
 }
@@ -245,9 +245,11 @@ func (s *State) heights() map[string]uint64 {
 	return heights
 }
 
-func (s *State) areAllOnline() bool { return len(names(s.Validators, isOnline)) == len(s.Validators) }
+func (s *State) allCountForQuorum() bool {
+	return len(names(s.Validators, countsForQuorum)) == len(s.Validators)
+}
 
-func isOnline(v Validator) bool { return v.Online }
+func countsForQuorum(v Validator) bool { return v.CountsForQuorum }
 
 // names returns the names of the validators for which a condition holds.
 func names(validators []Validator, holds func(Validator) bool) (out []string) {

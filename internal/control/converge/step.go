@@ -240,7 +240,7 @@ func completeReport(s *State, m *Memory, p Policy, a *Actions) {
 func forgetPoll(s *State) {
 	for i := range s.Validators {
 		v := &s.Validators[i]
-		v.Online = false
+		v.CountsForQuorum = false
 		v.Unknown = v.Pod != PodNone
 	}
 }
@@ -308,7 +308,7 @@ func rollOut(m *Memory, moves *moves, check moveCheck, a *Actions) stakeplan.Mai
 
 // isUp reports whether a validator votes, and is not about to stop.
 func (m *Memory) isUp(v Validator) bool {
-	return v.Online && v.PodReady && !v.IsStopped && !m.isEnding(v) && v.Name != m.restart.name
+	return v.CountsForQuorum && v.PodReady && !v.IsStopped && !m.isEnding(v) && v.Name != m.restart.name
 }
 
 // isEnding reports whether a validator is about to be offline, whatever the poll shows.
@@ -329,7 +329,7 @@ func reportStartAndStop(s *State, a *Actions) {
 	if s.Spec.Hibernate {
 		a.reportNames("stopping", names(s.Validators, func(v Validator) bool { return v.Pod != PodNone }))
 	} else if s.IsStarting {
-		a.reportNames("starting", names(s.Validators, func(v Validator) bool { return !v.Online }))
+		a.reportNames("starting", names(s.Validators, func(v Validator) bool { return !v.CountsForQuorum }))
 	}
 }
 

@@ -26,11 +26,11 @@ func TestBudgets(t *testing.T) {
 		"seven validators": {stakes: seven, unavailable: 2},
 		"a full node":      {stakes: []uint64{9, 9, 9, 9, 0}, unavailable: 1},
 		"one is ready and does not vote": {
-			stakes: seven, change: func(s *converge.State) { s.Validators[0].Online = false }, unavailable: 1,
+			stakes: seven, change: func(s *converge.State) { s.Validators[0].CountsForQuorum = false }, unavailable: 1,
 		},
 		"one is not ready, which Kubernetes counts": {
 			stakes: seven, unavailable: 2,
-			change: func(s *converge.State) { s.Validators[0].Online, s.Validators[0].PodReady = false, false },
+			change: func(s *converge.State) { s.Validators[0].CountsForQuorum, s.Validators[0].PodReady = false, false },
 		},
 		"an invalid spec with a new validator": {
 			stakes: []uint64{9, 9, 9, 9, 0}, unavailable: 1,
@@ -110,7 +110,7 @@ func TestPostponedRestart(t *testing.T) {
 func TestReadyPodsThatNeverRespond(t *testing.T) {
 	s := healthyState(9, 9, 9, 9)
 	outdate(s)
-	s.Validators[0].Online, s.Validators[1].Online = false, false
+	s.Validators[0].CountsForQuorum, s.Validators[1].CountsForQuorum = false, false
 
 	var m converge.Memory
 	if a := converge.Step(*s, &m, converge.Cluster); len(a.Release)+len(a.Blockers) > 0 {

@@ -20,7 +20,7 @@ func (v Validator) runsTemplate() bool { return v.Pod == PodCurrent && v.Failure
 
 // hasPassed reports whether a validator with the desired template lets a rollout continue.
 func (v Validator) hasPassed(minReady time.Duration) bool {
-	return v.runsTemplate() && v.Online && !v.IsUnheard && v.PodReady && v.ReadyFor >= minReady
+	return v.runsTemplate() && v.CountsForQuorum && !v.IsUnheard && v.PodReady && v.ReadyFor >= minReady
 }
 
 // mayBlameTemplate reports whether a failure of the pod would be an argument against its template.
@@ -28,7 +28,7 @@ func (v Validator) mayBlameTemplate() bool {
 	return v.isOnTrial() && v.CannotRestart == ""
 }
 
-// isTemplateInDoubt reports whether a validator on trial has not started. It need not be online, because it may wait
+// isTemplateInDoubt reports whether a validator on trial has not started. It need not count for the quorum, because it may wait
 // for the stuck pods that this holds back.
 //
 // A revert can return to a template whose trial another edit has ended. Its pod must have run for long enough, too.

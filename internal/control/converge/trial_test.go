@@ -30,10 +30,12 @@ func TestTrialLastsUntilTheTemplateHasWorked(t *testing.T) {
 		"it has passed":                   {func(*validator) {}, false, false},
 		"it is not ready for long enough": {func(a *validator) { a.ReadyFor-- }, true, true},
 		"it has not voted":                {func(a *validator) { a.IsUnheard = true }, true, true},
-		"it is offline":                   {func(a *validator) { a.Online = false }, true, true},
+		"it is offline":                   {func(a *validator) { a.CountsForQuorum = false }, true, true},
 		"it is down":                      {takeDown, true, false},
-		"it is down after its trial":      {func(a *validator) { a.IsReleased, a.Online, a.PodReady = false, false, false }, false, false},
-		"its pod must not end":            {func(a *validator) { a.ReadyFor, a.CannotRestart = 0, "no key" }, false, false},
+		"it is down after its trial": {
+			func(a *validator) { a.IsReleased, a.CountsForQuorum, a.PodReady = false, false, false }, false, false,
+		},
+		"its pod must not end": {func(a *validator) { a.ReadyFor, a.CannotRestart = 0, "no key" }, false, false},
 		"it is released now": {
 			func(a *validator) { a.IsReleased, a.Applied, a.Pod = false, false, converge.PodOld }, true, false,
 		},

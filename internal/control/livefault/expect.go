@@ -7,6 +7,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/basics/quorum"
+	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/internal/nettest/testfault"
 )
@@ -38,7 +39,7 @@ func (p Plan) outlook() (text string, continues bool) {
 	stakes := map[int]uint64{}
 	votes := func(name string) bool {
 		v := n.status(name)
-		return groups[name] > 0 && v.Online && v.Absence == "" && !slices.Contains(silent, name)
+		return groups[name] > 0 && conditions.IsPresent(v) && !slices.Contains(silent, name)
 	}
 	for _, v := range n.weights() {
 		total += v.Stake

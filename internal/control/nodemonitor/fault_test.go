@@ -72,7 +72,7 @@ func TestNodeRestart(t *testing.T) {
 	n := startNetwork(t, frequentBlocks)
 	r := newTestMonitor(t)
 	r.Track(alpha, monitoredNetwork(n))
-	r.awaitSnapshot("all nodes are online", hasOnline(4))
+	r.awaitSnapshot("all nodes are online", hasCaughtUp(4))
 	for _, i := range []int{0, 3} { // with the most and the least stake
 		n.Nodes[i].Stop()
 		s := r.awaitSnapshot("one node is offline", hasOffline(i))
@@ -81,7 +81,7 @@ func TestNodeRestart(t *testing.T) {
 		}
 		r.awaitSnapshot("the others have new blocks", hasHeight(r.maxHeight()+5))
 		n.Nodes[i].Start()
-		r.awaitSnapshot("the node is online again", hasOnline(4))
+		r.awaitSnapshot("the node is online again", hasCaughtUp(4))
 	}
 }
 
@@ -102,7 +102,7 @@ func TestFalseHeight(t *testing.T) {
 			s := r.awaitSnapshot("all others are online, with their blocks", func(s *nodemonitor.Snapshot) error {
 				count := 0
 				for k, node := range s.Nodes {
-					if k != i && node.Online && len(node.Winners) > 0 && node.Winners[0].Hash == node.Status.HeadHash {
+					if k != i && node.IsCaughtUp && len(node.Winners) > 0 && node.Winners[0].Hash == node.Status.HeadHash {
 						count++
 					}
 				}
@@ -145,14 +145,14 @@ func TestWrongNodeIdentity(t *testing.T) {
 		}
 	}
 	r.Track(alpha, monitoredNetwork(n))
-	r.awaitSnapshot("with the right addresses all nodes are online", hasOnline(4))
+	r.awaitSnapshot("with the right addresses all nodes are online", hasCaughtUp(4))
 
 	r.Track(alpha, monitoredNetwork(other)) // a new network with the same name
 	r.awaitSnapshot("the nodes of the new network are online", func(s *nodemonitor.Snapshot) error {
 		if s.Nodes[0].Status == nil || s.Nodes[0].Status.NetworkID != other.Genesis.Network() {
 			return errors.New("the snapshot is that of the old network")
 		}
-		return hasOnline(4)(s)
+		return hasCaughtUp(4)(s)
 	})
 	r.Forget(alpha)
 	if r.Snapshot(alpha) != nil {
@@ -171,7 +171,7 @@ func TestUnresponsiveNode(t *testing.T) {
 	defer l.Close()
 	r := newMonitorWithTimeout(t, 0)
 	r.Track(alpha, monitoredNetwork(n))
-	r.awaitSnapshot("all nodes are online", hasOnline(4))
+	r.awaitSnapshot("all nodes are online", hasCaughtUp(4))
 	w := monitoredNetwork(n)
 	w.Targets[0].Address = l.Addr().String()
 	r.Track(alpha, w)
@@ -216,14 +216,14 @@ func TestBusyNode(t *testing.T) {
 	}
 
 	await.NoError(t, "the node is online", func() error {
-		if one := poll(); !one.Online {
+		if one := poll(); !one.IsCaughtUp {
 			return errors.New(one.Issue)
 		}
 		return nil
 	})
 	for range 2 { // a response resets the number of timeouts
 		b.busy.Store(true)
-		if one := poll(); one.Status == nil || one.Issue != "" || one.Online || !one.Unknown {
+		if one := poll(); one.Status == nil || one.Issue != "" || one.IsCaughtUp || !one.Unknown {
 			t.Errorf("after a timeout, the node is %+v", one)
 		}
 		b.busy.Store(false)
@@ -287,7 +287,7 @@ func TestPodReplaced(t *testing.T) {
 	w := monitoredNetwork(n)
 	r := newTestMonitor(t)
 	r.Track(alpha, w)
-	r.awaitSnapshot("all nodes are online", hasOnline(4))
+	r.awaitSnapshot("all nodes are online", hasCaughtUp(4))
 	w = monitoredNetwork(n)
 	w.Targets[2].Instance, w.Targets[2].Address, w.Targets[1].Stake = "2", "", 28
 	r.Track(alpha, w)
@@ -298,7 +298,7 @@ func TestPodReplaced(t *testing.T) {
 	w = monitoredNetwork(n)
 	w.Targets[2].Instance = "2"
 	r.Track(alpha, w)
-	r.awaitSnapshot("the new pod is online", hasOnline(4))
+	r.awaitSnapshot("the new pod is online", hasCaughtUp(4))
 }
 
 // slowStart is a node that does not respond to the first two requests.

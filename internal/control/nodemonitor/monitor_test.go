@@ -18,7 +18,7 @@ func TestNewBlocks(t *testing.T) {
 	n := startNetwork(t, "pool.size >= 1")
 	r := newTestMonitor(t)
 	r.Track(alpha, monitoredNetwork(n))
-	r.awaitSnapshot("all nodes are online", hasOnline(4))
+	r.awaitSnapshot("all nodes are online", hasCaughtUp(4))
 	if s := r.awaitSnapshot("there are lists", hasLists); len(s.Validators.Validators) != 4 {
 		t.Errorf("validators: %+v", s.Validators)
 	}
@@ -32,7 +32,7 @@ func TestIdleNetwork(t *testing.T) {
 	n := startNetwork(t, "pool.size >= 1")
 	r := newTestMonitor(t)
 	r.Track(alpha, monitoredNetwork(n))
-	r.awaitSnapshot("all nodes are online", hasOnline(4))
+	r.awaitSnapshot("all nodes are online", hasCaughtUp(4))
 	r.awaitSnapshot("there are lists", hasLists)
 	for len(r.changes) > 0 {
 		<-r.changes
@@ -60,7 +60,7 @@ func TestStakeSync(t *testing.T) {
 	r := newTestMonitor(t)
 	w := monitoredNetwork(n)
 	r.Track(alpha, w)
-	r.awaitSnapshot("all nodes are online", hasOnline(4))
+	r.awaitSnapshot("all nodes are online", hasCaughtUp(4))
 	bob := n.Design.Keys["bob"]
 	change := func(old, stake uint64) []topology.StakeChange {
 		return []topology.StakeChange{{Name: "bob", Key: bob.Sign.Public(), VRFKey: bob.VRF.Public(), OldStake: old, Stake: stake}}

@@ -14,7 +14,7 @@ import (
 )
 
 // requestTimeout of all requests to one node during a poll, including a new connection. A
-// node that exceeds it does not count as online. If it responded before, it keeps its status
+// node that exceeds it does not count as caught up. If it responded before, it keeps its status
 // until the second timeout in a row. Responses take milliseconds.
 const requestTimeout = 2 * time.Second
 
@@ -136,7 +136,7 @@ func (p *Poller) snapshot(r poll.Result) *Snapshot {
 	for i := range r.Nodes {
 		n := &r.Nodes[i]
 		s.Nodes[i] = Node{
-			Node: n.Node, Key: n.Key, Pod: n.Instance, Online: n.State == poll.Online, Unknown: n.State == poll.Unknown,
+			Node: n.Node, Key: n.Key, Pod: n.Instance, IsCaughtUp: n.State == poll.CaughtUp, Unknown: n.State == poll.Unknown,
 			Issue: n.Mismatch, WrongIdentity: n.Mismatch != "", Standing: n.Standing, OldestBlock: n.OldestBlock,
 		}
 		if n.Err != nil {

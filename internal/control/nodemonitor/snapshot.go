@@ -77,12 +77,12 @@ type Node struct {
 	conditions.Node // Status is nil if the node does not respond or has the wrong identity; after one timeout, it is the previous one
 	Key             types.PublicKey
 	Pod             string
-	Online          bool   // responded to the last poll, votes, and has the blocks that the others had before
-	Unknown         bool   // neither online nor offline: the last poll was its first timeout in a row
+	IsCaughtUp      bool   // responded to the last poll, votes, and has the blocks that the others had before
+	Unknown         bool   // the last poll was its first timeout in a row, so it may still be caught up
 	Issue           string // why Status is nil; empty: it is not, or there was no poll yet
 	WrongIdentity   bool   // Issue is that another node responds at this address
 
-	// Standing includes what its peers have seen. Restarts and changes of stake depend on it.
+	// Standing includes what its peers have seen. Package converge lists the decisions that use it, or IsCaughtUp.
 	Standing liveness.Standing
 	// OldestBlock is the oldest one that the node was seen to have. It is nil until one is known.
 	OldestBlock *message.Winner
@@ -104,7 +104,7 @@ func (s *Snapshot) TestNodes() map[string]nettest.Node {
 	out := map[string]nettest.Node{}
 	for _, n := range s.Nodes {
 		if n.Status != nil {
-			out[n.Name] = nettest.Node{Online: n.Online, Faults: n.Status.Faults, Status: n.Status}
+			out[n.Name] = nettest.Node{IsCaughtUp: n.IsCaughtUp, Faults: n.Status.Faults, Status: n.Status}
 		}
 	}
 	return out
@@ -130,21 +130,21 @@ func (s *Snapshot) Heights() map[string]uint64 {
 	return heights
 }
 
-// Online returns the keys of the nodes that are online.
-func (s *Snapshot) Online() map[types.PublicKey]bool {
+// CaughtUp returns the keys of the nodes that have caught up.
+func (s *Snapshot) CaughtUp() map[types.PublicKey]bool {
 	out := map[types.PublicKey]bool{}
 	for _, n := range s.Nodes {
-		if n.Online {
+		if n.IsCaughtUp {
 			out[n.Key] = true
 		}
 	}
 	return out
 }
 
-// countHeard returns the number of nodes that are online, and whose first vote no peer awaits.
+// countHeard returns the number of nodes that have caught up, and whose first vote no peer awaits.
 func (s *Snapshot) countHeard(except []string) (count int) {
 	for _, n := range s.Nodes {
-		if n.Online && !n.Standing.IsUnheard && !slices.Contains(except, n.Name) {
+		if n.IsCaughtUp && !n.Standing.IsUnheard && !slices.Contains(except, n.Name) {
 			count++
 		}
 	}

@@ -106,31 +106,31 @@ func monitoredNetwork(n *inprocess.Network) nodemonitor.Network {
 	return out
 }
 
-func hasOnline(want int) func(*nodemonitor.Snapshot) error {
+func hasCaughtUp(want int) func(*nodemonitor.Snapshot) error {
 	return func(s *nodemonitor.Snapshot) error {
-		if got := len(s.Online()); got != want {
-			return fmt.Errorf("%d nodes are online, want %d: %+v", got, want, s.Nodes)
+		if got := len(s.CaughtUp()); got != want {
+			return fmt.Errorf("%d nodes have caught up, want %d: %+v", got, want, s.Nodes)
 		}
 		return nil
 	}
 }
 
-// hasOffline requires that one of four nodes does not respond, and that the others are online.
+// hasOffline requires that one of four nodes does not respond, and that the others have caught up.
 func hasOffline(i int) func(*nodemonitor.Snapshot) error {
 	return func(s *nodemonitor.Snapshot) error {
 		if one := s.Nodes[i]; one.Status != nil {
 			return fmt.Errorf("%s responds", one.Name)
 		}
-		return hasOnline(3)(s)
+		return hasCaughtUp(3)(s)
 	}
 }
 
-// hasHeight requires a height, and the winner of the head, of all nodes that are online.
+// hasHeight requires a height, and the winner of the head, of all nodes that have caught up.
 func hasHeight(height uint64) func(*nodemonitor.Snapshot) error {
 	return func(s *nodemonitor.Snapshot) error {
 		for _, n := range s.Nodes {
 			switch {
-			case !n.Online:
+			case !n.IsCaughtUp:
 			case n.Status.Height < height:
 				return fmt.Errorf("%s is at height %d, want %d", n.Name, n.Status.Height, height)
 			case len(n.Winners) == 0 || n.Winners[0].Height != n.Status.Height:

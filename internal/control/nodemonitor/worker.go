@@ -21,7 +21,7 @@ const (
 	// about 200 requests per second.
 	pollInterval = 5 * time.Second
 	// fastPollInterval applies while stakes change or a test runs, and for fastPollDuration after a node
-	// went offline or was added: most of them are online soon.
+	// went offline or was added: most of them catch up soon.
 	fastPollInterval, fastPollDuration = time.Second, time.Minute
 	// minPollInterval applies to polls after a change or a lost connection.
 	minPollInterval = 100 * time.Millisecond
@@ -46,8 +46,8 @@ type worker struct {
 	isPublished   bool
 	firstDeadline time.Time // of the first snapshot
 
-	online      int       // number of online nodes at the last poll
-	changedAt   time.Time // when a node last went online or offline, or the network was updated
+	heard       int       // the result of countHeard at the last poll
+	changedAt   time.Time // when that number last changed, or the network was updated
 	submitter   *stakesync.Submitter
 	authority   types.PublicKey // of submitter
 	submissions stakeplan.Submissions
@@ -128,7 +128,7 @@ func (w *worker) checkPredecessor(ctx context.Context, n Network) (mayHaveRecord
 		return false
 	}
 
-	if voter := w.poller.state.Voter(); voter != nil && voter.Standing.Counts {
+	if voter := w.poller.state.Voter(); voter != nil && voter.Standing.CountsForQuorum {
 		w.poller.withClient(ctx, voter, func(ctx context.Context, c poll.Connection) { w.predecessor.Check(ctx, c, n.AuthorityKey) })
 	}
 	return true
@@ -157,12 +157,12 @@ func (w *worker) syncStakes(ctx context.Context, n Network) {
 }
 
 func (w *worker) interval(n Network, s *Snapshot, inBackoff []string) time.Duration {
-	if online := s.countHeard(inBackoff); online != w.online {
-		w.online, w.changedAt = online, w.clock.Now()
+	if heard := s.countHeard(inBackoff); heard != w.heard {
+		w.heard, w.changedAt = heard, w.clock.Now()
 	}
 
 	changesStake := len(n.StakeChanges) > 0 || len(w.submissions.Pending) > 0
-	awaitsNode := w.online < len(s.Nodes)-len(inBackoff) && w.clock.Since(w.changedAt) < fastPollDuration
+	awaitsNode := w.heard < len(s.Nodes)-len(inBackoff) && w.clock.Since(w.changedAt) < fastPollDuration
 	if n.IsTested || changesStake || awaitsNode {
 		return fastPollInterval
 	}

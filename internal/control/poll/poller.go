@@ -1,4 +1,4 @@
-// Package poll derives the state of a network from the responses of its nodes: which of them are online, which has
+// Package poll derives the state of a network from the responses of its nodes: which of them have caught up, which has
 // the confirmed height, and the lists that this one reports. Operator, laptop and simulator share it.
 //
 // It has no clock, goroutines or connections. A driver makes one poll in three steps: Begin, then Ask or Fail for each
@@ -124,12 +124,12 @@ func (p *Poller) Head() *Node { return p.head }
 // Voter returns the head, or an equally high node that counts if the head does not. A node that is cut off accepts
 // records that no block includes.
 func (p *Poller) Voter() *Node {
-	if p.head == nil || p.head.Standing.Counts {
+	if p.head == nil || p.head.Standing.CountsForQuorum {
 		return p.head
 	}
 
 	for _, n := range p.nodes {
-		if n.Standing.Counts && n.Status.Height >= p.confirmedHeight {
+		if n.Standing.CountsForQuorum && n.Status.Height >= p.confirmedHeight {
 			return n
 		}
 	}

@@ -8,17 +8,18 @@ import (
 	"github.com/posnet/posnet/node/health/liveness"
 )
 
-// State is whether a node takes part in its chain.
+// State is whether a node takes part in its chain, by its own status. It ignores what its peers report of its votes: see
+// the table in package converge.
 type State string
 
 const (
 	// Unknown is the state of a node whose poll was its first timeout in a row: its host may only be busy. It is the
 	// zero value, so that a missing result permits nothing.
 	Unknown State = ""
-	// Online is the state of a node that responds with its own identity, is ready, votes, and has caught up.
-	Online State = "online"
-	// Offline is the state of all other nodes, including those without an address.
-	Offline State = "offline"
+	// CaughtUp is the state of a node that responds with its own identity, is ready, votes, and has the required height.
+	CaughtUp State = "caught up"
+	// NotCaughtUp is the state of all other nodes, including those without an address.
+	NotCaughtUp State = "not caught up"
 )
 
 const (
@@ -53,10 +54,10 @@ func (n *Node) state() State {
 	case n.timeouts == 1:
 		return Unknown
 	case s != nil && s.Ready && s.Voting && !n.IsAbsent:
-		return Online
+		return CaughtUp
 	}
 
-	return Offline
+	return NotCaughtUp
 }
 
 // isQuorumResponding reports whether each node should be connected to a quorum.

@@ -36,27 +36,27 @@ func TestStateAfterEvents(t *testing.T) {
 		want      poll.State
 		hasStatus bool
 	}{
-		{"responds", poll.Online, true},
-		{"responds, not ready", poll.Offline, true},
-		{"responds, not voting", poll.Offline, true},
-		{"responds, closed", poll.Offline, false},
-		{"responds, other key", poll.Offline, false},
-		{"responds, other network", poll.Offline, false},
-		{"responds, no address", poll.Offline, false},
-		{"other key, responds", poll.Online, true},
+		{"responds", poll.CaughtUp, true},
+		{"responds, not ready", poll.NotCaughtUp, true},
+		{"responds, not voting", poll.NotCaughtUp, true},
+		{"responds, closed", poll.NotCaughtUp, false},
+		{"responds, other key", poll.NotCaughtUp, false},
+		{"responds, other network", poll.NotCaughtUp, false},
+		{"responds, no address", poll.NotCaughtUp, false},
+		{"other key, responds", poll.CaughtUp, true},
 
 		{"timeout", poll.Unknown, false},
 		{"closed, timeout", poll.Unknown, false},
 		{"responds, timeout", poll.Unknown, true},
 		{"responds, late winners", poll.Unknown, true},
-		{"responds, timeout, timeout", poll.Offline, false},
-		{"responds, timeout, timeout, timeout", poll.Offline, false},
-		{"responds, timeout, closed", poll.Offline, false},
-		{"responds, timeout, timeout, responds", poll.Online, true},
+		{"responds, timeout, timeout", poll.NotCaughtUp, false},
+		{"responds, timeout, timeout, timeout", poll.NotCaughtUp, false},
+		{"responds, timeout, closed", poll.NotCaughtUp, false},
+		{"responds, timeout, timeout, responds", poll.CaughtUp, true},
 		{"responds, timeout, responds, timeout", poll.Unknown, true},
 
 		// Both events also time out.
-		{"responds, timeout, new stake", poll.Offline, false},
+		{"responds, timeout, new stake", poll.NotCaughtUp, false},
 		{"responds, timeout, new instance", poll.Unknown, false},
 	} {
 		t.Run(tt.events, func(t *testing.T) {
@@ -78,7 +78,7 @@ func TestStateAfterEvents(t *testing.T) {
 				t.Errorf("the error is %v and the mismatch %q, with the status %+v", n.Err, n.Mismatch, n.Status)
 			}
 			for _, other := range r.Nodes[1:] {
-				if other.State != poll.Online {
+				if other.State != poll.CaughtUp {
 					t.Errorf("%s is %q", other.Name, other.State)
 				}
 			}
@@ -91,12 +91,12 @@ func TestLagInFirstPoll(t *testing.T) {
 		height, others uint64
 		want           poll.State
 	}{
-		{0, 0, poll.Online},
-		{0, 1, poll.Offline},
-		{0, 10, poll.Offline},
-		{1, 10, poll.Online},
-		{90, 100, poll.Online},
-		{89, 100, poll.Offline},
+		{0, 0, poll.CaughtUp},
+		{0, 1, poll.NotCaughtUp},
+		{0, 10, poll.NotCaughtUp},
+		{1, 10, poll.CaughtUp},
+		{90, 100, poll.CaughtUp},
+		{89, 100, poll.NotCaughtUp},
 	} {
 		s := newScript(tt.others)
 		s.heal(0, tt.height)
@@ -108,7 +108,10 @@ func TestLagInFirstPoll(t *testing.T) {
 }
 
 func TestRequiredHeightAdvancesAfterTheCatchUpTime(t *testing.T) {
-	for wait, want := range map[time.Duration]poll.State{2499 * time.Millisecond: poll.Online, 2500 * time.Millisecond: poll.Offline} {
+	for wait, want := range map[time.Duration]poll.State{
+		2499 * time.Millisecond: poll.CaughtUp,
+		2500 * time.Millisecond: poll.NotCaughtUp,
+	} {
 		s := newScript(5)
 		s.heal(0, 4)
 		s.pollAfter(0)
@@ -138,7 +141,7 @@ func TestNodeWithoutAQuorumOfPeersIsIsolated(t *testing.T) {
 			s.nodes[down].err = io.EOF
 		}
 
-		if n := s.pollAfter(0).Nodes[0]; n.IsIsolated != tt.want || n.Standing.Counts == tt.want {
+		if n := s.pollAfter(0).Nodes[0]; n.IsIsolated != tt.want || n.Standing.CountsForQuorum == tt.want {
 			t.Errorf("%s: isolated is %v and the standing %+v, want isolated to be %v", name, n.IsIsolated, n.Standing, tt.want)
 		}
 	}
@@ -150,7 +153,7 @@ func TestNodeDoesNotCountAfterOneTimeout(t *testing.T) {
 	s.nodes["v0"].err = context.DeadlineExceeded
 
 	r := s.pollAfter(time.Second)
-	if n := r.Nodes[0]; !n.IsAbsent || n.Standing.Counts || r.IsComplete() {
+	if n := r.Nodes[0]; !n.IsAbsent || n.Standing.CountsForQuorum || r.IsComplete() {
 		t.Errorf("the node is %+v, and the result is complete: %v", n, r.IsComplete())
 	}
 }
@@ -189,10 +192,10 @@ func TestLaggingNode(t *testing.T) {
 			if own < confirmed {
 				lag = s.now.Sub(confirmedAt[own+1])
 			}
-			if got := r.Nodes[0].State; lag < catchUpTime && got != poll.Online || lag > limit && got != poll.Offline {
+			if got := r.Nodes[0].State; lag < catchUpTime && got != poll.CaughtUp || lag > limit && got != poll.NotCaughtUp {
 				t.Fatalf("the node lacks a block for %v, and is %q", lag, got)
 			}
-			if r.Head.Status.Height != confirmed || r.Nodes[2].State != poll.Online {
+			if r.Head.Status.Height != confirmed || r.Nodes[2].State != poll.CaughtUp {
 				t.Fatalf("the head is %+v, and a healthy node is %q", r.Head.Status, r.Nodes[2].State)
 			}
 		}

@@ -167,7 +167,7 @@ func (m *model) watch(context.Context, watch.Network) *watch.Snapshot {
 		}
 		stake := now.Manifest.Spec.Validators[i].Stake
 
-		s.Polled.Nodes = append(s.Polled.Nodes, nodemonitor.Node{Node: polled, Online: !n.Stopped})
+		s.Polled.Nodes = append(s.Polled.Nodes, nodemonitor.Node{Node: polled, IsCaughtUp: !n.Stopped})
 		s.Status.ValidatorStatuses = append(s.Status.ValidatorStatuses, v1alpha1.ValidatorStatus{
 			Name: n.Name, Online: !n.Stopped, Voting: !n.Stopped, Stake: stake, EffectiveStake: stake, ExecutedFrom: 1,
 		})

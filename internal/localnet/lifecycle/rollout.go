@@ -49,7 +49,7 @@ type Step struct {
 
 // IsChainKnown reports whether the poll has the current validator set. While nodes start, the first that responds may
 // have an earlier state of the chain.
-func (s Step) IsChainKnown() bool { return s.Polled.Validators != nil && len(s.Polled.Online()) > 0 }
+func (s Step) IsChainKnown() bool { return s.Polled.Validators != nil && len(s.Polled.CaughtUp()) > 0 }
 
 // NextProgress returns the progress to show instead of the current one. While the chain is unknown, a step neither
 // announces a change nor reports its end.

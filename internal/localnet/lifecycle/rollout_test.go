@@ -49,14 +49,14 @@ func TestHasLiveFaults(t *testing.T) {
 // idleStep returns a step of a network that is as in its manifest.
 func idleStep() Step {
 	return Step{Polled: &nodemonitor.Snapshot{
-		Nodes:      []nodemonitor.Node{{Online: true}},
+		Nodes:      []nodemonitor.Node{{IsCaughtUp: true}},
 		Validators: &message.Validators{Validators: []message.Validator{{Name: "a", Stake: 1, EffectiveStake: 1}}},
 	}}
 }
 
 func TestNextProgress(t *testing.T) {
 	for name, tt := range map[string]struct {
-		isOnline                bool
+		isCaughtUp              bool
 		current, progress, want string
 	}{
 		"a change begins":             {true, "", "new", "new"},
@@ -66,7 +66,7 @@ func TestNextProgress(t *testing.T) {
 		"offline, none ends":          {false, "old", "", "old"},
 	} {
 		s := idleStep()
-		s.Polled.Nodes[0].Online = tt.isOnline
+		s.Polled.Nodes[0].IsCaughtUp = tt.isCaughtUp
 		s.Progress = tt.progress
 
 		if got := s.NextProgress(tt.current); got != tt.want {
@@ -86,7 +86,7 @@ func TestIsLast(t *testing.T) {
 		want    bool
 	}{
 		"nothing is left":             {func(*Step) {}, nil, true},
-		"no node is online":           {func(s *Step) { s.Polled.Nodes[0].Online = false }, nil, false},
+		"no node has caught up":       {func(s *Step) { s.Polled.Nodes[0].IsCaughtUp = false }, nil, false},
 		"the validators are unknown":  {func(s *Step) { s.Polled.Validators = nil }, nil, false},
 		"a change is in progress":     {func(s *Step) { s.Progress = "restarting a" }, nil, false},
 		"a record is to be submitted": {func(s *Step) { s.Records = record }, nil, false},

@@ -207,7 +207,8 @@ func checkQuorum(s *nodemonitor.Snapshot) error {
 	}
 
 	state := func(v message.Validator) liveness.State {
-		return liveness.VotingIf(slices.ContainsFunc(s.Nodes, func(n nodemonitor.Node) bool { return n.Key == v.Key && n.Standing.Counts }))
+		counts := func(n nodemonitor.Node) bool { return n.Key == v.Key && n.Standing.CountsForQuorum }
+		return liveness.VotingIf(slices.ContainsFunc(s.Nodes, counts))
 	}
 	if halt := liveness.FromValidators(*s.Validators, state).Halt(); halt != nil {
 		return errors.New(halt.Message)
@@ -235,7 +236,7 @@ func (w *Wait) checkHalts(s *nodemonitor.Snapshot, now time.Time) error {
 	}
 
 	for _, node := range s.Nodes {
-		if !node.Standing.Counts || node.Status.Halt == nil {
+		if !node.Standing.CountsForQuorum || node.Status.Halt == nil {
 			continue
 		}
 

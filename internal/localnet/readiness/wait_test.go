@@ -37,7 +37,7 @@ func newNetwork() *network {
 	for _, name := range []string{"alice", "bob", "carol", "dave"} {
 		status := &message.Status{Ready: true, Voting: true, Peers: 3, Height: 10}
 		node := nodemonitor.Node{Key: types.PublicKey{name[0]}, Node: conditions.Node{Name: name, Status: status}}
-		node.Standing.Counts = true
+		node.Standing.CountsForQuorum = true
 
 		n.Nodes = append(n.Nodes, node)
 		n.targets = append(n.targets, watch.Node{Target: poll.Target{Name: name}})
@@ -108,8 +108,10 @@ func TestCheck(t *testing.T) {
 		"one lacks a peer":       {"", func(n *network) { n.status(dave).Peers = 2 }, Pending, "connected to 2 of 3 peers"},
 		"one lacks a block":      {"", func(n *network) { n.status(dave).Height = 9 }, Pending, "dave has 9 of 10 blocks"},
 
-		"no quorum runs":           {"", func(n *network) { n.stop(carol, dave) }, Pending, "only 2 of 4 stake"},
-		"no quorum counts":         {"", func(n *network) { n.Nodes[bob].Standing.Counts = false; n.stop(dave) }, Pending, "only 2 of 4 stake"},
+		"no quorum runs": {"", func(n *network) { n.stop(carol, dave) }, Pending, "only 2 of 4 stake"},
+		"no quorum counts": {
+			"", func(n *network) { n.Nodes[bob].Standing.CountsForQuorum = false; n.stop(dave) }, Pending, "only 2 of 4 stake",
+		},
 		"one node needs no quorum": {"alice", func(n *network) { n.stop(carol, dave) }, Ready, ""},
 		"the stakes are unknown":   {"", func(n *network) { n.Validators = nil }, Pending, "no node has reported the validators"},
 		"a node reports a halt":    {"", func(n *network) { n.status(dave).Halt = &message.Halt{Message: "late"} }, Pending, "dave: late"},
@@ -219,14 +221,14 @@ func TestReadinessWaitsUntilNoNodeReportsAHalt(t *testing.T) {
 	}{
 		"alice has not heard that bob votes": {func(_, _ *nodemonitor.Node) {}, true},
 		"alice has heard it":                 {func(alice, _ *nodemonitor.Node) { alice.Status.Halt = nil }, false},
-		"the halt is real":                   {func(_, bob *nodemonitor.Node) { bob.Standing.Counts = false }, false},
-		"alice does not count":               {func(alice, _ *nodemonitor.Node) { alice.Standing.Counts = false }, false},
+		"the halt is real":                   {func(_, bob *nodemonitor.Node) { bob.Standing.CountsForQuorum = false }, false},
+		"alice does not count":               {func(alice, _ *nodemonitor.Node) { alice.Standing.CountsForQuorum = false }, false},
 		"a fault explains the halt":          {func(_, bob *nodemonitor.Node) { bob.Status.Faults = &message.FaultStatus{} }, false},
 	} {
 		s := &nodemonitor.Snapshot{Validators: &message.Validators{}}
 		add := func(name string, stake uint64, status message.Status) {
 			node := nodemonitor.Node{Key: types.PublicKey{name[0]}, Node: conditions.Node{Name: name, Status: &status}}
-			node.Standing.Counts = true
+			node.Standing.CountsForQuorum = true
 
 			s.Nodes = append(s.Nodes, node)
 			s.Validators.Validators = append(s.Validators.Validators, message.Validator{Name: name, Key: node.Key, EffectiveStake: stake})
@@ -256,7 +258,7 @@ func TestEditWait(t *testing.T) {
 		"a halt by the user": {func(n *network) { n.stop(carol, dave) }, Ready},
 		"a quorum without a vote": {func(n *network) {
 			n.stop(dave)
-			n.Nodes[carol].Standing.Counts = false
+			n.Nodes[carol].Standing.CountsForQuorum = false
 		}, Pending},
 		"a halt, and a node that has yet to start": {func(n *network) {
 			n.stop(carol, dave)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/internal/control/converge"
 )
 
@@ -138,10 +139,10 @@ func (r row) render(widths [columnCount]int, scale float64) string {
 	return strings.Join(visible, spaces(columnGap))
 }
 
-// isLastProposer reports whether all other validators that are online are too new for the draw.
+// isLastProposer reports whether all other validators that are present are too new for the draw.
 func (m Model) isLastProposer(v v1alpha1.ValidatorStatus) bool {
 	isLeft := func(other v1alpha1.ValidatorStatus) bool {
-		return other.Online && other.Absence == "" && other.Name != v.Name
+		return conditions.IsPresent(other) && other.Name != v.Name
 	}
 
 	return converge.Liveness(&m.snap.Status, isLeft).LacksProposer()

@@ -45,7 +45,7 @@ func (s *Supervisor) findSuccessor(leaving string, polled *nodemonitor.Snapshot)
 	h := lifecycle.Handover{Spec: &s.setup.manifest.Spec, HasFixedPort: s.planner.options.Ports.Metrics != 0}
 	for _, n := range polled.Nodes {
 		isStaying := s.validators.find(n.Name) != nil && !slices.Contains(s.setup.leaving, n.Name)
-		if isStaying && n.Standing.Counts && n.Status != nil {
+		if isStaying && n.Standing.CountsForQuorum && n.Status != nil {
 			h.Voters = append(h.Voters, n.Name)
 			h.HasPendingRecords = h.HasPendingRecords || n.Status.PoolSize+n.Status.PoolQueued > 0
 		}

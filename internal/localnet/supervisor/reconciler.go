@@ -180,20 +180,21 @@ func (r *reconciler) observe(polled *nodemonitor.Snapshot) converge.State {
 	return s
 }
 
-// submit submits stake records through a node that is online: one without peers accepts records that no block includes.
+// submit submits stake records through a node that counts for the quorum: one without peers accepts records that no
+// block includes.
 func (r *reconciler) submit(ctx context.Context, polled *nodemonitor.Snapshot, a converge.Actions) (err error) {
 	var node *failover.Node[*client.Client]
 	connect := func() stakesync.Node {
-		var online []string
+		var voters []string
 		for _, n := range polled.Nodes {
-			if n.Standing.Counts {
-				online = append(online, n.Address)
+			if n.Standing.CountsForQuorum {
+				voters = append(voters, n.Address)
 			}
 		}
 
 		var dialErr error
 		dialer := failover.New(client.Dial, r.supervisor.setup.id)
-		node, dialErr = dialer.DialBest(ctx, online, client.Options{}, failover.Preference{After: r.failedNode})
+		node, dialErr = dialer.DialBest(ctx, voters, client.Options{}, failover.Preference{After: r.failedNode})
 		if dialErr != nil {
 			return nil // the next poll reports the nodes as offline
 		}

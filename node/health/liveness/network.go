@@ -60,8 +60,8 @@ func FromValidators(list message.Validators, state func(message.Validator) State
 }
 
 // VotingIf returns Voting or Offline.
-func VotingIf(isOnline bool) State {
-	if isOnline {
+func VotingIf(canVote bool) State {
+	if canVote {
 		return Voting
 	}
 	return Offline

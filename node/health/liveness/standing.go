@@ -21,8 +21,8 @@ type Standing struct {
 	// State differs from Voting only for a lasting cause, such as a fault or a node that is down. A late poll does not
 	// change it, so it does not lead to the report of a halt.
 	State State
-	// Counts says that a quorum can rely on the node. It is stricter than State: one late poll makes it false.
-	Counts bool
+	// CountsForQuorum says that a quorum can rely on the node. It is stricter than State: one late poll makes it false.
+	CountsForQuorum bool
 	// IsUnheard says that the peers still await the first vote of the node since its start.
 	IsUnheard bool
 	// AwaitsInterval says that the node waits for the end of its minimum block interval.
@@ -57,9 +57,9 @@ func Assess(list *message.Validators, reports []Report) ([]Standing, Network) {
 		}
 
 		standings[i] = Standing{
-			State:     state,
-			Counts:    state == Voting && r.isCurrent() && r.Status.Voting,
-			IsUnheard: votes.convinces(votes.unheard[r.Name], r.Name),
+			State:           state,
+			CountsForQuorum: state == Voting && r.isCurrent() && r.Status.Voting,
+			IsUnheard:       votes.convinces(votes.unheard[r.Name], r.Name),
 
 			AwaitsInterval: r.Status != nil && r.Status.Step == "wait",
 		}

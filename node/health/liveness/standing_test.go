@@ -52,7 +52,7 @@ func assessChanged(change func(statuses)) (counting string, halt *message.Halt) 
 
 	standings, network := Assess(list, reports)
 	for i, s := range standings {
-		if s.Counts {
+		if s.CountsForQuorum {
 			counting += reports[i].Name
 		}
 	}
@@ -120,7 +120,7 @@ func TestAssess(t *testing.T) {
 
 func TestStandingOfValidator(t *testing.T) {
 	const behind, silent = message.AbsentBehind, message.AbsentSilent
-	counts := Standing{Counts: true}
+	counts := Standing{CountsForQuorum: true}
 
 	for name, tt := range map[string]struct {
 		change func(statuses)
@@ -173,7 +173,7 @@ func TestStandingOfValidator(t *testing.T) {
 		"two miss its first vote": {func(s statuses) {
 			s["a"].Unheard = []string{"d"}
 			s["b"].Unheard = []string{"c", "d"}
-		}, Standing{Counts: true, IsUnheard: true}},
+		}, Standing{CountsForQuorum: true, IsUnheard: true}},
 	} {
 		if standings, _ := Assess(changedReports(tt.change)); standings[3] != tt.want {
 			t.Errorf("%s: got %+v, want %+v", name, standings[3], tt.want)
@@ -199,7 +199,7 @@ func TestLateNodeDoesNotCountButCausesNoHalt(t *testing.T) {
 	reports[1].IsLate = true
 
 	standings, network := Assess(list, reports)
-	if want := []Standing{{}, {}, {Counts: true}}; !slices.Equal(standings[:3], want) || network.Halt() != nil {
+	if want := []Standing{{}, {}, {CountsForQuorum: true}}; !slices.Equal(standings[:3], want) || network.Halt() != nil {
 		t.Errorf("got %+v and the halt %v", standings, network.Halt())
 	}
 }
@@ -217,7 +217,7 @@ func TestReportsAreMatchedByNameAndKey(t *testing.T) {
 		t.Errorf("got the nodes %+v, want %+v", network.Nodes, want.Nodes)
 	}
 
-	want := []Standing{{Counts: true}, {State: Offline}, {State: Behind}, {Counts: true}, {Counts: true}}
+	want := []Standing{{CountsForQuorum: true}, {State: Offline}, {State: Behind}, {CountsForQuorum: true}, {CountsForQuorum: true}}
 	if !slices.Equal(standings, want) {
 		t.Errorf("got the standings %+v, want %+v", standings, want)
 	}
