@@ -52,9 +52,9 @@ func TestValidatorState(t *testing.T) {
 		change func(*fixture)
 		want   string
 	}{
-		"no StatefulSet":   {(*fixture).removeStatefulSets, "new online ready running"},
+		"no StatefulSet":   {(*fixture).removeStatefulSets, "counts new ready running"},
 		"released":         {func(f *fixture) { f.StatefulSets["a"] = newStatefulSet(1, released) }, "counts ready released running"},
-		"a newer template": {func(f *fixture) { f.StatefulSets["a"].Status.UpdateRevision = "new" }, "held online ready running"},
+		"a newer template": {func(f *fixture) { f.StatefulSets["a"].Status.UpdateRevision = "new" }, "counts held ready running"},
 
 		"no pod":        {func(f *fixture) { delete(f.Pods, "a") }, ""},
 		"being deleted": {func(f *fixture) { f.Pods["a"].DeletionTimestamp = new(metav1.Unix(10, 0)) }, ""},
