@@ -19,31 +19,31 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 360
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0 # some tests build earlier releases
           persist-credentials: false
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version-file: go.mod
           cache-dependency-path: "**/go.sum"
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           cache: npm
           cache-dependency-path: hack/page/package-lock.json
-      - uses: goreleaser/goreleaser-action@v6 # test/install needs it, and hack/tool.sh would compile it
+      - uses: goreleaser/goreleaser-action@v7 # test/install needs it, and hack/tool.sh would compile it
         with:
           version: v2.11.2
           install-only: true
-      - uses: mamba-org/setup-micromamba@v2 # without it, the part oldest-kubernetes is skipped
+      - uses: mamba-org/setup-micromamba@v3 # without it, the part oldest-kubernetes is skipped
         if: matrix.group == 'tools'
         with:
           init-shell: none
       - run: .ci/long PART=${{ matrix.group }}
         env:
           GORELEASER: goreleaser
-      - uses: actions/upload-artifact@v4 # no seed replays the input that a fuzzer has found
+      - uses: actions/upload-artifact@v7 # no seed replays the input that a fuzzer has found
         if: failure() && matrix.group == 'searches'
         with:
           name: fuzz-inputs

@@ -19,7 +19,7 @@ jobs:
     runs-on: ubuntu-24.04 # has gh, Helm and Skopeo
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
 
@@ -39,18 +39,18 @@ jobs:
           echo "VERSION=$version" >>"$GITHUB_ENV"
           echo "REPOSITORY=$repository" >>"$GITHUB_ENV"
 
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version: 1.27.x # go.mod would select 1.27.0, without later security fixes
           check-latest: true
           cache: false
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
-      - uses: actions/setup-python@v6
+      - uses: actions/setup-python@v7
         with:
           python-version: "3.12"
-      - uses: goreleaser/goreleaser-action@v6
+      - uses: goreleaser/goreleaser-action@v7
         with:
           version: v2.11.2 # that of hack/tool.sh
           install-only: true
