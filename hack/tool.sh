@@ -4,8 +4,9 @@
 #   tool.sh NAME                     prints its path
 #   tool.sh --run NAME [ARGUMENT…]   runs it
 #
-# If micromamba is installed, the tools that conda-forge has come from there, some in older versions than those of
-# hack/tools/go.mod. The others are compiled with the caller's GOFLAGS, so that they share posnet's build cache.
+# If micromamba is installed, the tools that conda-forge has come from there. Some of those are older than the versions
+# that are compiled, so posnet's configuration of a tool must suit both. The other tools are compiled with the caller's
+# GOFLAGS, so that they share posnet's build cache.
 set -euo pipefail
 
 if [ "$1" = --run ]; then
@@ -38,7 +39,7 @@ golangci-lint) # that of conda-forge is built with an older Go, and cannot check
   ;;
 goreleaser)
   package=goreleaser=2.11.2
-  build=(github.com/goreleaser/goreleaser/v2@v2.11.2)
+  build=(github.com/goreleaser/goreleaser/v2@v2.20.7) # requires Go 1.27.5
   ;;
 gremlins)
   build=(github.com/go-gremlins/gremlins/cmd/gremlins@v0.6.0)
@@ -50,11 +51,11 @@ helm)
 helm3)
   package=kubernetes-helm=3.19.0
   command=helm
-  build=(helm.sh/helm/v3/cmd/helm@v3.19.0)
+  build=(helm.sh/helm/v3/cmd/helm@v3.22.2)
   ;;
 hugo)
   package=hugo=0.162.1
-  build=(github.com/gohugoio/hugo@v0.162.1)
+  build=(github.com/gohugoio/hugo@v0.174.0)
   ;;
 kustomize) # that of conda-forge gives a namespace to a ValidatingAdmissionPolicyBinding
   build=(sigs.k8s.io/kustomize/kustomize/v5@v5.8.3)

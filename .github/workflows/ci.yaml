@@ -44,7 +44,7 @@ jobs:
         with:
           go-version: 1.27.x # as in release.yaml, because the standard library is checked, too
           check-latest: true
-      - run: go run golang.org/x/vuln/cmd/govulncheck@v1.10.0 ./...
+      - run: go run golang.org/x/vuln/cmd/govulncheck@v1.11.0 ./...
         env:
           CGO_ENABLED: "0"
 

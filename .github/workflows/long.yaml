@@ -34,7 +34,7 @@ jobs:
           cache-dependency-path: hack/page/package-lock.json
       - uses: goreleaser/goreleaser-action@v7 # test/install needs it, and hack/tool.sh would compile it
         with:
-          version: v2.11.2
+          version: v2.20.7
           install-only: true
       - uses: mamba-org/setup-micromamba@v3 # without it, the part oldest-kubernetes is skipped
         if: matrix.group == 'tools'

@@ -52,7 +52,7 @@ jobs:
           python-version: "3.12"
       - uses: goreleaser/goreleaser-action@v7
         with:
-          version: v2.11.2 # that of hack/tool.sh
+          version: v2.20.7 # the one that hack/tool.sh compiles
           install-only: true
       - run: pip install --requirement hack/python-tools.txt
 
