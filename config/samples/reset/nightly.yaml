@@ -23,7 +23,7 @@ spec:
           initContainers:
             # This fails if a request of the manifest is waiting, for example for its snapshot. The next step would replace it.
             - name: idle
-              image: &image registry.k8s.io/kubectl:v1.34.3
+              image: &image registry.k8s.io/kubectl:v1.37.4 # for Kubernetes 1.36 to 1.38; otherwise use your version
               securityContext: &restricted {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
               resources: &small {requests: {cpu: 10m, memory: 32Mi}, limits: {cpu: 200m, memory: 128Mi}} # a quota can require all four
               args:

@@ -26,7 +26,8 @@ test:
     - {name: dave fails, stop: [dave], until: "blocks >= 3"}
 
 # The Jobs run this image. Its entry point must be kubectl.
-kubectlImage: registry.k8s.io/kubectl:v1.34.3
+# This version supports Kubernetes 1.36 to 1.38. On another cluster, set the tag to the cluster's version.
+kubectlImage: registry.k8s.io/kubectl:v1.37.4
 
 # The user of the payer and the Jobs. On OpenShift, set it to null: the cluster assigns one.
 runAsUser: 65532
