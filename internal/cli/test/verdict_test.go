@@ -199,7 +199,7 @@ func TestExposureTo(t *testing.T) {
 		"a contact after a short step": {100 * ms, always, "b", between(time.Second, time.Hour), exposureMet},
 		"a contact long after it":      {100 * ms, always, "b", between(1001*ms, time.Hour), exposureUnconnected},
 		"the stop breaks the contact":  {time.Minute, always, "a", between(-time.Hour, -time.Second), exposureMet},
-		"it has used the stopped node": {time.Minute, always, "a", between(-time.Hour, -1001*ms), exposureRefusable},
+		"it has used the stopped node": {time.Minute, always, "a", between(-time.Hour, -1001*ms), exposureNodeDown},
 	} {
 		a := activity{tt.lifetime, map[string][]period{tt.node: {tt.contact}}}
 		ran := &v1alpha1.TestStepStatus{StartTime: &metav1.MicroTime{Time: start}, Duration: metav1.Duration{Duration: tt.step}}
