@@ -4,11 +4,11 @@
 // # What is recorded
 //
 // The consensus core sees only the votes that it needs: those beyond a quorum are never verified, and late ones are
-// dropped. A record that the core feeds would show healthy validators as silent. A record of every arrival would let a
+// dropped. A trace that the core feeds would show healthy validators as silent. A trace of every arrival would let a
 // peer forge the votes of others, and verifying them all would cost a third more. So there are two ways in:
 //
 //   - A message from its signer's own connection counts on arrival, also after the commit. That peer can lie only about
-//     itself. The message leaves the record if its signature turns out to be invalid.
+//     itself. The message leaves the trace if its signature turns out to be invalid.
 //   - A relayed message counts once the node has verified it for another purpose.
 //
 // A validator has two messages in one place only if both are verified.

@@ -20,7 +20,7 @@ func (p position) isBefore(q position) bool {
 	return p.height < q.height || (p.height == q.height && p.round < q.round)
 }
 
-// droppedMessages has the furthest position of each peer's own messages for which the record had no place.
+// droppedMessages has the furthest position of each peer's own messages for which the trace had no place.
 //
 // Suppose that this node is at height 5, and bob's prevote of height 9 arrives. The node catches up, and takes part in
 // height 9. It must not report that bob did not vote there. A peer that claims a far position makes its own

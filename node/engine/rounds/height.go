@@ -43,8 +43,11 @@ type height struct {
 
 func (h *height) isOpen() bool { return h.state == message.RoundsInProgress }
 
+// hasCurrentRound reports whether the node has entered a round of this height, and has not closed the height.
+func (h *height) hasCurrentRound() bool { return h.current != nil }
+
 func (h *height) currentNumber() uint32 {
-	if h.current == nil {
+	if !h.hasCurrentRound() {
 		return 0
 	}
 	return h.current.number
@@ -54,12 +57,11 @@ func (h *height) search(number uint32) (int, bool) {
 	return slices.BinarySearchFunc(h.rounds, number, func(r *round, n uint32) int { return cmp.Compare(r.number, n) })
 }
 
-// find returns a round, or nil.
-func (h *height) find(number uint32) *round {
+func (h *height) find(number uint32) (r *round, ok bool) {
 	if i, ok := h.search(number); ok {
-		return h.rounds[i]
+		return h.rounds[i], true
 	}
-	return nil
+	return nil, false
 }
 
 // isKept reports whether a round has a place while the node is in the round center.
@@ -82,7 +84,7 @@ func (h *height) obtain(number uint32, dropped droppedMessages) *round {
 
 // reach moves the height to a round. The rounds on the way count as skipped, and old ones make room.
 func (h *height) reach(target uint32, now instant, dropped droppedMessages) *round {
-	if h.current == nil {
+	if !h.hasCurrentRound() {
 		h.start = now
 	}
 	h.rounds = slices.DeleteFunc(h.rounds, func(r *round) bool { return !isKept(r.number, target) })
@@ -99,15 +101,15 @@ func (h *height) reach(target uint32, now instant, dropped droppedMessages) *rou
 		}
 	}
 
-	return h.find(target)
+	return h.obtain(target, dropped)
 }
 
 // close ends the height with a certificate. From then on it gets no further rounds.
 func (h *height) close(state message.RoundsState, c *types.Certificate, now instant, dropped droppedMessages) {
-	if h.current != nil {
+	if h.hasCurrentRound() {
 		h.current.end = now
 	}
-	if h.current == nil || c.Round > h.current.number {
+	if !h.hasCurrentRound() || c.Round > h.current.number {
 		h.reach(c.Round, now, dropped)
 	}
 

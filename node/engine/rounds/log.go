@@ -12,7 +12,7 @@ func (r *Recorder) isDebugging() bool {
 	return r.config.Logger.Enabled(context.Background(), slog.LevelDebug)
 }
 
-// logMessage logs a message when it enters the record.
+// logMessage logs a message when it enters the trace.
 func (r *Recorder) logMessage(validators *types.ValidatorSet, s signed, e entry) {
 	signer, _ := validators.ByKey(s.signer)
 	fields := []any{"height", s.height, "round", s.round, "validator", signer.Name}
@@ -62,7 +62,7 @@ func (l debugLines) write(logger *slog.Logger) {
 // addRoundStart logs the current round, and why the previous one has failed. previous is nil in the first round.
 func (l *debugLines) addRoundStart(v *view, previous *round) {
 	if previous != nil {
-		if failed := v.find(previous.number); failed != nil {
+		if failed, ok := v.find(previous.number); ok {
 			out := v.report(failed)
 			l.add("round failed", v.number, out.Round, "proposer", out.Proposer, "reason", out.Reason, "message", out.Message)
 		}

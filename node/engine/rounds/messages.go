@@ -58,7 +58,7 @@ func (r *Recorder) Equivocated(
 		earlier.validRound = first.ValidRound
 	}
 
-	r.add(earlier, entry{isVerified: true, isRelayed: true}, validators) // the record has it already if it came from its signer
+	r.add(earlier, entry{isVerified: true, isRelayed: true}, validators) // the trace has it already if it came from its signer
 	r.add(s, entry{isVerified: true, isRelayed: s.signer != from}, validators)
 }
 
@@ -73,13 +73,13 @@ func (r *Recorder) Refuted(from types.PublicKey, m types.SignedMessage) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
-	h := r.find(s.height)
-	if h == nil {
+	h, ok := r.find(s.height)
+	if !ok {
 		return
 	}
 
 	index, isValidator := h.validators.Find(s.signer)
-	if target := h.find(s.round); target != nil && isValidator {
+	if target, ok := h.find(s.round); ok && isValidator {
 		target.remove(entry{content: s.content, signer: uint8(index), kind: s.kind})
 	}
 }
@@ -99,14 +99,14 @@ func (r *Recorder) add(s signed, e entry, validators *types.ValidatorSet) {
 }
 
 func (r *Recorder) store(s signed, e entry, validators *types.ValidatorSet) (h *height, isNew bool) {
-	h = r.find(s.height)
-	if h == nil && s.height > r.closed && validators != nil {
-		h = r.obtain(s.height, validators)
+	h, ok := r.find(s.height)
+	if !ok && s.height > r.lastClosed && validators != nil {
+		h = r.findOrOpen(s.height, validators)
 	}
 
-	target := r.placeIn(h, s)
-	if target == nil {
-		if s.height > r.closed && !e.isRelayed {
+	target, ok := r.placeIn(h, s)
+	if !ok {
+		if s.height > r.lastClosed && !e.isRelayed {
 			r.dropped.add(s.signer, s.position)
 		}
 		return h, false
@@ -125,17 +125,17 @@ func (r *Recorder) store(s signed, e entry, validators *types.ValidatorSet) (h *
 	return h, isNew
 }
 
-// placeIn returns the round of a message, or nil if the record has no place for it. h can be nil.
-func (r *Recorder) placeIn(h *height, s signed) *round {
+// placeIn returns the round of a message, if the trace has a place for it. h can be nil.
+func (r *Recorder) placeIn(h *height, s signed) (target *round, ok bool) {
 	if h == nil {
-		return nil
+		return nil, false
 	}
 	if _, isValidator := h.validators.Find(s.signer); !isValidator {
-		return nil
+		return nil, false
 	}
 
 	if h.isOpen() && isKept(s.round, h.currentNumber()) {
-		return h.obtain(s.round, r.dropped)
+		return h.obtain(s.round, r.dropped), true
 	}
 	return h.find(s.round)
 }

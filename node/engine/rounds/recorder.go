@@ -1,5 +1,17 @@
 package rounds
 
+// This file follows the node through its heights and rounds. messages.go adds what the validators sent.
+//
+// A height passes through three stages:
+//
+//  1. It is pending while its messages arrive before the consensus core has begun it. Its proposers are not known yet.
+//  2. It is active from the core's NewHeight event, which brings the proposer schedule. For each round, the Recorder notes
+//     how long the node waited for the proposal, whether the proposer was connected, and why the node voted as it did.
+//  3. It is closed once the node has decided it, or has fetched its block from a peer. It then moves to the history.
+//
+// Pending and active heights are open. A fetched height of which the node saw no round skips these stages: the history
+// keeps only its number.
+
 import (
 	"log/slog"
 	"maps"
@@ -14,7 +26,7 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// maxRejectionBytes limits the text that a faulty proposer can cause in each round.
+// maxRejectionBytes limits the stored reason why a block is invalid, because a faulty proposer can cause one in each round.
 const maxRejectionBytes = 200
 
 // Config is the configuration of a Recorder. All fields are required.
@@ -27,93 +39,124 @@ type Config struct {
 	Logger      *slog.Logger
 }
 
-// Recorder is the record of one node. It is safe for concurrent use, but only the main loop may report what the core
-// and the chain do, because a schedule is not.
+// Recorder keeps a trace of the consensus rounds that one node has seen.
+//
+// It is safe for concurrent use, except that only the engine's main loop may call Observe, Decide and Fetch. They read a
+// proposer schedule, which draws its proposers on demand and has no lock.
 type Recorder struct {
 	config Config
-	origin time.Time // of all instants
+	origin time.Time // instants are measured from this time
 
-	mu      sync.Mutex
-	closed  uint64             // the newest height that is decided or fetched
-	open    map[uint64]*height // above it: the height in progress, and the next one
-	history history
-	dropped droppedMessages
+	mu         sync.Mutex
+	lastClosed uint64             // all heights up to this one are closed
+	open       map[uint64]*height // the heights above lastClosed: the active one, and the next one
+	history    history
+	dropped    droppedMessages
 }
 
-// NewRecorder returns an empty record.
+// NewRecorder returns a Recorder with an empty trace.
 func NewRecorder(c Config) *Recorder {
-	return &Recorder{config: c, origin: c.Clock.Now(), closed: c.Head, open: map[uint64]*height{}, dropped: droppedMessages{}}
+	return &Recorder{config: c, origin: c.Clock.Now(), lastClosed: c.Head, open: map[uint64]*height{}, dropped: droppedMessages{}}
 }
 
 func (r *Recorder) now() instant { return r.config.Clock.Now().Sub(r.origin) }
 
-// find returns a height, or nil.
-func (r *Recorder) find(number uint64) *height {
-	if number > r.closed {
-		return r.open[number]
+// find returns an open height, or a closed one that the history still has.
+func (r *Recorder) find(number uint64) (h *height, ok bool) {
+	if number <= r.lastClosed {
+		return r.history.find(number)
 	}
-	return r.history.find(number)
+
+	h, ok = r.open[number]
+	return h, ok
 }
 
-// obtain returns an undecided height, which it creates if necessary.
-func (r *Recorder) obtain(number uint64, validators *types.ValidatorSet) *height {
-	if r.open[number] == nil {
-		r.open[number] = &height{number: number, validators: validators, state: message.RoundsInProgress}
+// findActive returns a height if the core has begun it, and it is still open.
+func (r *Recorder) findActive(number uint64) (h *height, ok bool) {
+	h, ok = r.open[number]
+	if !ok || h.schedule == nil {
+		return nil, false
 	}
-	return r.open[number]
+	return h, true
 }
 
-// Observe records what the core did with an event. The caller has not executed the actions yet.
+// findOrOpen returns an open height. If it does not exist yet, it is created as a pending one.
+func (r *Recorder) findOrOpen(number uint64, validators *types.ValidatorSet) *height {
+	h, ok := r.open[number]
+	if !ok {
+		h = &height{number: number, validators: validators, state: message.RoundsInProgress}
+		r.open[number] = h
+	}
+	return h
+}
+
+// Observe records one step of the consensus core: the event, and the transitions that it has caused. Call it before
+// executing the actions of that step.
 func (r *Recorder) Observe(event consensus.Event, transitions []consensus.Transition) {
-	begin, isBegin := event.(consensus.NewHeight)
-	if !isBegin && len(transitions) == 0 {
+	newHeight, isNewHeight := event.(consensus.NewHeight)
+	if !isNewHeight && len(transitions) == 0 {
 		return
 	}
 
-	var lines debugLines
+	var lines debugLines // they are written after the lock is released
+
 	r.mu.Lock()
-	if isBegin && begin.Height > r.closed {
-		r.skipTo(begin.Height - 1)
-		h := r.obtain(begin.Height, begin.Validators)
-		h.schedule = begin.Schedule
-		h.isResumed = len(begin.Restored) > 0
+	if isNewHeight && newHeight.Height > r.lastClosed {
+		r.activate(newHeight)
 	}
-	if h := r.open[r.closed+1]; h != nil && h.schedule != nil { // only the core's height has a schedule
+	if h, ok := r.findActive(r.lastClosed + 1); ok {
 		for _, t := range transitions {
-			r.apply(h, t, &lines)
+			r.applyTransition(h, t, &lines)
 		}
 	}
 	r.mu.Unlock()
+
 	lines.write(r.config.Logger)
 
-	for _, stored := range begin.Restored { // they have a place now that the core is in their round
-		_, signer, _ := stored.Signed()
-		r.Verified(signer, stored, begin.Validators)
+	// After a restart, the event has the messages that the node had stored for this height. They are added last, because
+	// a height keeps only the rounds near its current one, and the transitions have just moved it to theirs.
+	if isNewHeight {
+		for _, stored := range newHeight.Restored {
+			_, signer, _ := stored.Signed()
+			r.Verified(signer, stored, newHeight.Validators)
+		}
 	}
 }
 
-func (r *Recorder) apply(h *height, t consensus.Transition, lines *debugLines) {
+// activate makes the height that the core begins the active one, and closes all earlier heights.
+func (r *Recorder) activate(event consensus.NewHeight) {
+	r.skipThrough(event.Height - 1)
+
+	h := r.findOrOpen(event.Height, event.Validators)
+	h.schedule = event.Schedule
+	h.isResumed = len(event.Restored) > 0
+}
+
+// applyTransition records one transition of the core in the active height.
+func (r *Recorder) applyTransition(h *height, t consensus.Transition, lines *debugLines) {
 	now := r.now()
 	if t.Kind == consensus.RoundStarted {
 		r.startRound(h, t, now, lines)
 		return
 	}
 
-	target := h.find(t.Round)
-	if target == nil {
+	target, ok := h.find(t.Round)
+	if !ok {
 		return
 	}
 
 	switch t.Kind {
 	case consensus.Prevoted:
-		if !target.prevote.isMade {
-			r.endWait(target, t.Cause == consensus.Disconnected)
+		// The proposer may have reconnected since the core gave up on it.
+		if target.awaitsProposal() && t.Cause == consensus.Disconnected {
+			target.wasDisconnected = true
 		}
-		target.prevote.make(t.Cause, now)
+		r.endProposalWait(target)
+		target.prevote.set(t.Cause, now)
 	case consensus.Precommitted:
-		target.precommit.make(t.Cause, now)
+		target.precommit.set(t.Cause, now)
 	case consensus.PrecommitTimedOut:
-		target.precommitTimeout.make(consensus.Timeout, now)
+		target.precommitTimeout.set(consensus.Timeout, now)
 	case consensus.ProposalRefused:
 		target.rejection = "its header contradicts the draw or the validators of the height"
 	}
@@ -123,28 +166,20 @@ func (r *Recorder) apply(h *height, t consensus.Transition, lines *debugLines) {
 	}
 }
 
-func (c *choice) make(cause consensus.TransitionCause, now instant) {
-	if !c.isMade {
-		*c = choice{isMade: true, at: now, cause: cause}
-	}
-	c.isSignedLate = cause == consensus.Suspended
-}
-
+// startRound ends the current round of a height, if it has one, and enters the round of a RoundStarted transition.
 func (r *Recorder) startRound(h *height, t consensus.Transition, now instant, lines *debugLines) {
 	previous := h.current
-	if previous == nil {
-		h.startTime = types.TimeOf(r.config.Clock.Now())
-	} else {
+	if h.hasCurrentRound() {
 		previous.end = now
-		if !previous.prevote.isMade {
-			r.endWait(previous, false)
-		}
+		r.endProposalWait(previous)
+	} else {
+		h.startTime = types.TimeOf(r.config.Clock.Now())
 	}
 
 	next := h.reach(t.Round, now, r.dropped)
 	next.isEntered = true
 	next.lockedBlock = t.Block
-	next.lockedRound = uint32(max(t.LockedRound, 0))
+	next.lockedRound = uint32(max(t.LockedRound, 0)) // types.NoRound is negative
 	next.wasDisconnected = !r.isConnected(next.slot.Proposer)
 	h.current = next
 
@@ -153,50 +188,61 @@ func (r *Recorder) startRound(h *height, t consensus.Transition, now instant, li
 	}
 }
 
-// endWait notes whether the proposer is connected when the node stops waiting for it.
-func (r *Recorder) endWait(target *round, isKnownDown bool) {
-	target.wasDisconnected = target.wasDisconnected || isKnownDown || !r.isConnected(target.slot.Proposer)
+// AwaitProposal records that the core has set the propose timeout of a round to limit.
+//
+// The duration of the round counts from here. If all proposers of the schedule have failed, the core pauses between entering
+// the next round and waiting for its proposal. That pause is not the proposer's delay.
+func (r *Recorder) AwaitProposal(timer consensus.Timer, limit time.Duration) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+
+	h, ok := r.open[timer.Height]
+	if !ok {
+		return
+	}
+
+	target, ok := h.find(timer.Sequence) // the sequence of a propose timer is its round
+	if !ok {
+		return
+	}
+
+	target.limit = limit
+
+	// The step that set the timer may also have prevoted, or left the round. The wait is then over already.
+	if target == h.current && target.awaitsProposal() {
+		target.start = r.now()
+		target.wasDisconnected = !r.isConnected(target.slot.Proposer)
+	}
+}
+
+// endProposalWait notes whether the proposer is disconnected when the node stops waiting for its proposal. The wait ends with
+// the node's prevote, the next round, or the end of the height. After the prevote, a disconnection explains nothing.
+func (r *Recorder) endProposalWait(target *round) {
+	if target.awaitsProposal() {
+		target.wasDisconnected = target.wasDisconnected || !r.isConnected(target.slot.Proposer)
+	}
 }
 
 func (r *Recorder) isConnected(validator types.PublicKey) bool {
 	return validator == r.config.Self || r.config.IsConnected(validator)
 }
 
-// AwaitProposal records that the node begins to wait for a proposal, which can be after a pause.
-func (r *Recorder) AwaitProposal(timer consensus.Timer, limit time.Duration) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-
-	h := r.open[timer.Height]
-	if h == nil {
-		return
-	}
-
-	target := h.find(timer.Sequence)
-	if target == nil {
-		return
-	}
-
-	target.limit = limit
-	if target == h.current && !target.prevote.isMade { // else the step that set the timer has also ended the wait
-		target.start = r.now()
-		target.wasDisconnected = !r.isConnected(target.slot.Proposer)
-	}
-}
-
-// Reject records why the node refuses a proposed block. The kind errdefs.NotFound means that it lacks records, so that the
-// block may be valid. The core checks a block that is proposed again by its first proposal.
+// Reject records why the node does not accept a proposed block. An error of the kind errdefs.NotFound means that the node
+// could not get all records of the block, which may therefore be valid.
+//
+// The reason applies to each round that has proposed this block. If a later round proposes a block again, the core checks it
+// with its first proposal, so p does not identify the round.
 func (r *Recorder) Reject(p *types.Proposal, reason error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
-	h := r.open[p.Height]
-	if h == nil {
+	h, ok := r.open[p.Height]
+	if !ok {
 		return
 	}
 
 	for _, target := range h.rounds {
-		if !target.hasProposalOf(p.Block()) || target.rejection != "" {
+		if !target.hasProposalOf(p.Block()) || target.hasInvalidBlock() {
 			continue
 		}
 
@@ -207,61 +253,65 @@ func (r *Recorder) Reject(p *types.Proposal, reason error) {
 	}
 }
 
-// Decide ends a height for which this node has seen a quorum of precommits.
+// Decide closes a height for which this node has seen a quorum of precommits.
 func (r *Recorder) Decide(c *types.Certificate) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
-	if h := r.open[c.Height]; h != nil && h.schedule != nil {
-		r.close(h, message.RoundsDecided, c)
+	if h, ok := r.findActive(c.Height); ok {
+		r.closeHeight(h, message.RoundsDecided, c)
 	}
 }
 
-// Fetch ends a height whose block has come from a peer, unless the node has decided it already.
+// Fetch closes a height whose block has come from a peer by block sync, unless the node has decided it already.
+// It needs the proposer schedule, because the height may still be pending.
 func (r *Recorder) Fetch(c *types.Certificate, schedule consensus.ProposerSchedule) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
-	if h := r.open[c.Height]; h != nil && len(h.rounds) > 0 {
+	if h, ok := r.open[c.Height]; ok && len(h.rounds) > 0 {
 		h.schedule = schedule
-		r.close(h, message.RoundsFetched, c)
+		r.closeHeight(h, message.RoundsFetched, c)
 	}
-	r.skipTo(c.Height)
+	r.skipThrough(c.Height)
 }
 
-// skipTo ends heights without a record, such as those up to a snapshot.
-func (r *Recorder) skipTo(number uint64) {
-	if number > r.closed {
-		r.history.addFetched(r.closed+1, number)
-		r.setClosed(number)
-	}
-}
-
-func (r *Recorder) close(h *height, state message.RoundsState, c *types.Certificate) {
-	if h.current == nil {
+// closeHeight moves an open height with its rounds to the history.
+func (r *Recorder) closeHeight(h *height, state message.RoundsState, c *types.Certificate) {
+	if h.hasCurrentRound() {
+		r.endProposalWait(h.current)
+	} else {
 		h.startTime = types.TimeOf(r.config.Clock.Now())
-	} else if !h.current.prevote.isMade {
-		r.endWait(h.current, false)
 	}
 
 	h.close(state, c, r.now(), r.dropped)
 	r.history.add(h)
-	r.setClosed(h.number)
+	r.setLastClosed(h.number)
 }
 
-func (r *Recorder) setClosed(number uint64) {
-	r.closed = number
+// skipThrough closes all heights up to and including number, such as those that a snapshot covers. The history notes them
+// as fetched, and keeps no rounds of them.
+func (r *Recorder) skipThrough(number uint64) {
+	if number > r.lastClosed {
+		r.history.addFetched(r.lastClosed+1, number)
+		r.setLastClosed(number)
+	}
+}
+
+// setLastClosed also releases what only the open heights up to number needed.
+func (r *Recorder) setLastClosed(number uint64) {
+	r.lastClosed = number
 	r.dropped.prune(number)
 	maps.DeleteFunc(r.open, func(open uint64, _ *height) bool { return open <= number })
 }
 
-// CommittedRound returns the round that has decided a height, if the node remembers it.
+// CommittedRound returns the round that has decided a height, if the history still has that height.
 func (r *Recorder) CommittedRound(number uint64) (round uint32, ok bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
-	h := r.history.find(number)
-	if h == nil {
+	h, ok := r.history.find(number)
+	if !ok {
 		return 0, false
 	}
 	return h.committedRound, true

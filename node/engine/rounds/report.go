@@ -52,15 +52,15 @@ func (r *Recorder) Report(number uint64, core *consensus.Status) message.Rounds 
 	return out
 }
 
-// copyOf returns the state of a height, and a copy of its record if there is one. Clients then hold up no message.
+// copyOf returns the state of a height, and a copy of its trace if there is one. Clients then hold up no message.
 func (r *Recorder) copyOf(number uint64) (*view, message.RoundsState) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 
-	switch h := r.find(number); {
-	case h != nil:
+	switch h, ok := r.find(number); {
+	case ok:
 		return r.viewOf(h, r.now()), h.state
-	case number > r.closed:
+	case number > r.lastClosed:
 		return nil, message.RoundsInProgress
 	case r.history.isFetched(number):
 		return nil, message.RoundsFetched
