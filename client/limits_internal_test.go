@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/limitstest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -37,6 +38,26 @@ func TestDefaultLimits(t *testing.T) {
 
 		if err := c.limits.Load().read(new(bytes.Buffer), strings.NewReader(list)); !errors.Is(err, test.want) {
 			t.Errorf("%s: got %v, want %v", name, err, test.want)
+		}
+	}
+}
+
+func TestManualStatesTheLimits(t *testing.T) {
+	const row = "response of a node"
+
+	var c Client
+	c.SetLimits(Limits{})
+	limits := c.limits.Load()
+
+	limitstest.Expect(t, row, 0, limits.Bytes)
+	limitstest.Expect(t, row, 2, limits.Values)
+
+	maxItems := limitstest.Figure(t, row, 3)
+	for _, n := range []int{maxItems, maxItems + 1} {
+		frame := `{"status":200,"response":[` + strings.Repeat("0,", n-1) + "0]}"
+
+		if err := limits.read(new(bytes.Buffer), strings.NewReader(frame)); errors.Is(err, ErrTooLarge) != (n > maxItems) {
+			t.Errorf("with %d items: got %v, want an error only beyond %d", n, err, maxItems)
 		}
 	}
 }

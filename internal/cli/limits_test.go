@@ -3,23 +3,21 @@ package cli
 import (
 	"encoding/json"
 	"fmt"
-	"go/token"
-	gotypes "go/types"
 	"io"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strconv"
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/docs"
 	"github.com/posnet/posnet/internal/manifest"
+	"github.com/posnet/posnet/internal/testkits/limitstest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/blockbuilder"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -55,13 +53,13 @@ var limitChecks = map[string][]limitCheck{
 		})),
 	},
 	"`PosNetwork`": {
-		declares("controllers/internal/speclimits/memory.go", "maxNetworkBytes ="),
+		elsewhere, // controllers/internal/speclimits
 		refuses("spec.validators: a list of", specs(func(n int) string { // the sample has one already
 			return "validators: [" + numbered("{name: v%d, stake: 1},", n-1) + "]"
 		})),
 	},
 	"`PosTest`": {
-		declares("controllers/internal/speclimits/memory.go", "maxTestBytes ="),
+		elsewhere, // controllers/internal/speclimits
 		refuses("%d items", manifests(func(n int) []string { return []string{testOfSteps(numbered("{name: s%d, for: 1s},", n))} })),
 	},
 	"builder rule": {
@@ -71,86 +69,64 @@ var limitChecks = map[string][]limitCheck{
 		}),
 	},
 	"[snapshot]": {
-		declares("controllers/snapshots/source.go", "maxStateBytes ="),
+		elsewhere, // controllers/snapshots
 		refuses("more than %d accounts", func(_ *testing.T, n int) error {
 			_, err := genesis.ParseSnapshot([]byte(listOfItems("accounts", n)))
 			return err
 		}),
-		declares("controllers/snapshots/status.go", "maxAccounts ="),
+		elsewhere, // controllers/snapshots
 	},
 	"genesis file":           {refuses("larger than %d bytes", zeros(loadGenesis)), refuses("limit is %d", items(loadGenesis))},
 	"a node's configuration": {refuses("larger than %d bytes", zeros(loadKeys))},
 	"input of `key import`":  {refuses("more than %d bytes", importKey)},
-	"`data` of a transfer":   {declares("node/types/record.go", "MaxDataBytes =")},
+	"`data` of a transfer":   {equals(types.MaxDataBytes)},
 	"file of `proof --check`": {
 		refuses("larger than %d bytes", zeros(checkProof)),
 		refuses("limit is %d", func(t *testing.T, n int) error {
 			return checkProof(t, writeInputs(t, listOfItems("unknown", n)+strings.Repeat(" ", 60*n))[0])
 		}),
 		refuses("limit is %d", items(checkProof)),
-		declares("internal/cli/chain/proof.go", "minItemBytes ="),
+		checkBytesPerProofItem,
 	},
 	"response of a node": {
-		declares("node/rpc/message/operations.go", "MaxResponseBytes ="),
-		declares("client/python/src/posnet/_responses.py", "MAX_RESPONSE_SIZE ="),
-		func(t *testing.T, limit int) {
-			declares("client/client.go", "defaultMaxValues =")(t, limit)
-			declares("client/python/src/posnet/_responses.py", "_MAX_VALUES =")(t, limit)
-			declares("node/web/client/responses.js", "maxValues =")(t, limit)
-		},
-		declares("client/receive.go", "maxListItems ="),
+		equals(message.MaxResponseBytes),
+		elsewhere, // test/python
+		elsewhere, // client, test/javascript and test/python
+		elsewhere, // client
 	},
-	"response of a server to `lab check`": {
-		declares("internal/cli/lab/dialogue/response.go", "maxResponseBytes ="),
-		declares("internal/cli/lab/dialogue/response.go", "maxValues ="),
-	},
-	"servers of the [second lab]": {
-		declares("internal/cli/lab/servers.go", "maxURLs ="),
-		declares("internal/cli/lab/server/links.go", "maxConnections ="),
-	},
-	"[experiment]": {
-		declares("internal/cli/test/vary.go", "maxCombinations ="),
-		declares("internal/cli/test/results.go", "maxReportedSeeds ="),
-	},
+	"response of a server to `lab check`": {elsewhere, elsewhere}, // internal/cli/lab/dialogue
+	"servers of the [second lab]":         {elsewhere, elsewhere}, // internal/cli/lab and internal/cli/lab/server
+	"[experiment]":                        {elsewhere, elsewhere}, // internal/cli/test
 	"all files of `call -f`": {
 		refuses("more than %d bytes", requests(func(n int) []string { return []string{"{}", "{}" + strings.Repeat(" ", n-4)} })),
 		refuses("more than %d requests", requests(func(n int) []string { return []string{"{}", strings.Repeat("{}", n-1)} })),
 	},
-	"block": {declares("node/types/block.go", "MaxBlockBytes ="), declares("node/types/block.go", "MaxBlockRecords =")},
-	"request to the": {
-		declares("node/rpc/options.go", "maxSmallFrameBytes ="),
-		declares("node/rpc/message/operations.go", "MaxIDBytes ="),
-		declares("node/rpc/options.go", "cmp.Or(o.QueriesPerSecond,"),
-	},
-	"request `merge`": {
-		declares("node/rpc/message/operations.go", "MaxFrameBytes ="),
-		declares("node/rpc/message/operations.go", "MaxMergeRecords ="),
-	},
-	"connections to": {
-		declares("node/rpc/options.go", "cmp.Or(o.MaxConnections,"),
-		declares("node/rpc/options.go", "maxHTTPConnections ="),
-	},
-	"[line console]": {
-		declares("node/console/server.go", "maxLineBytes ="),
-		declares("node/console/server.go", "maxReadingsPerSecond ="),
-		declares("node/console/server.go", "cmp.Or(o.MaxSessions,"),
-	},
+	"block":           {equals(types.MaxBlockBytes), equals(types.MaxBlockRecords)},
+	"request `merge`": {equals(message.MaxFrameBytes), equals(message.MaxMergeRecords)},
+	"request to the":  {elsewhere, equals(message.MaxIDBytes), elsewhere}, // node/rpc
+	"connections to":  {elsewhere, elsewhere},                             // node/rpc
+	"[line console]":  {elsewhere, elsewhere, elsewhere},                  // node/console
 }
+
+// elsewhere takes the place of a limit that is private to another package. That package checks the figure with limitstest.
+var elsewhere limitCheck
 
 func TestManualStatesTheLimits(t *testing.T) {
 	suitetest.Long(t)
 
 	for start, checks := range limitChecks {
-		figures := statedLimits(t, start)
+		figures := limitstest.Figures(t, start)
 		if len(figures) != len(checks) {
 			t.Fatalf("the row %q has %d figures and %d checks", start, len(figures), len(checks))
 		}
 		for i, check := range checks {
-			t.Run(fmt.Sprint(start, " ", figures[i]), func(t *testing.T) { check(t, figures[i]) })
+			if check != nil {
+				t.Run(fmt.Sprint(start, " ", figures[i]), func(t *testing.T) { check(t, figures[i]) })
+			}
 		}
 	}
 
-	if rows := len(limitRows(t)); rows != len(limitChecks) {
+	if rows := len(limitstest.Rows(t)); rows != len(limitChecks) {
 		t.Errorf("the table has %d rows, and %d have checks", rows, len(limitChecks))
 	}
 }
@@ -165,46 +141,20 @@ func TestLimitsOfItemsAdmitWhatPosnetWrites(t *testing.T) {
 	account := itemBytes(genesis.Account{Account: testchain.OpenAccount("a"), Balance: 1})
 	ofChange := min(itemBytes(types.Validator{Name: "a"}), itemBytes(types.CertificateSignature{}))
 
-	file := statedLimits(t, "genesis file")
+	file := limitstest.Figures(t, "genesis file")
 	if most := file[0] / account; most > file[1] {
 		t.Errorf("a genesis can have %d accounts, but only %d items", most, file[1])
 	}
 
 	const others = 1000 // the accounts of a manifest, and the path of the record
-	accounts := statedLimits(t, "[snapshot]")[1] + others
-	file = statedLimits(t, "file of `proof --check`")
+	accounts := limitstest.Figures(t, "[snapshot]")[1] + others
+	file = limitstest.Figures(t, "file of `proof --check`")
 	if most := accounts + (file[0]-accounts*account)/ofChange; most > file[1] {
 		t.Errorf("a proof can have %d items, but the limit is %d", most, file[1])
 	}
 	if shortest := min(account, ofChange, itemBytes(types.Hash{})); shortest < file[3] {
 		t.Errorf("an item of a proof can have %d bytes, but needs %d", shortest, file[3])
 	}
-}
-
-// limitRows returns the rows of the table without its heading.
-func limitRows(t *testing.T) []string {
-	page, err := docs.Pages.ReadFile("reference/limits.md")
-	must(t, err)
-
-	return regexp.MustCompile(`(?m)^\|.*`).FindAllString(string(page), -1)[2:]
-}
-
-var statedFigure = regexp.MustCompile(` (\d[\d,]*)( [KM]iB)?`)
-
-// statedLimits returns the figures of a row, with sizes in bytes.
-func statedLimits(t *testing.T, start string) (figures []int) {
-	units := map[string]int{"": 1, " KiB": 1 << 10, " MiB": 1 << 20}
-	for _, row := range limitRows(t) {
-		if !strings.HasPrefix(row, "| "+start) {
-			continue
-		}
-		for _, match := range statedFigure.FindAllStringSubmatch(row, -1) {
-			number, err := strconv.Atoi(strings.ReplaceAll(match[1], ",", ""))
-			must(t, err)
-			figures = append(figures, number*units[match[2]])
-		}
-	}
-	return figures
 }
 
 // attempt gives posnet an input of the size or number n.
@@ -223,23 +173,25 @@ func refuses(text string, try attempt) limitCheck {
 	}
 }
 
-// declares compares a limit with the constant that follows a text in a source file. It is for the limits of servers and
-// clients, whose packages test the behavior.
-func declares(file, before string) limitCheck {
+// equals compares a limit with an exported constant.
+func equals(used int) limitCheck {
 	return func(t *testing.T, limit int) {
-		source, err := os.ReadFile(filepath.Join("../..", file))
-		must(t, err)
-
-		pattern := strings.ReplaceAll(regexp.QuoteMeta(before), " ", " +") + ` ([\d_ <*]+)`
-		match := regexp.MustCompile(pattern).FindSubmatch(source)
-		if match == nil {
-			t.Fatalf("%s has no number after %q", file, before)
+		if used != limit {
+			t.Errorf("posnet uses %d", used)
 		}
+	}
+}
 
-		constant, err := gotypes.Eval(token.NewFileSet(), nil, token.NoPos, string(match[1]))
-		must(t, err)
-		if got := constant.Value.String(); got != strconv.Itoa(limit) {
-			t.Errorf("%s has %s %s", file, before, got)
+// checkBytesPerProofItem checks that a proof with many items is refused if and only if it has too few bytes for them.
+func checkBytesPerProofItem(t *testing.T, itemBytes int) {
+	const count = 20_000 // more than a file of any size may have
+	list := listOfItems("unknown", count)
+	needed := count * itemBytes
+
+	for _, size := range []int{needed, needed - 1} {
+		err := checkProof(t, writeInputs(t, list+strings.Repeat(" ", size-len(list)))[0])
+		if strings.Contains(fmt.Sprint(err), "limit is") != (size < needed) {
+			t.Errorf("with %d bytes: got %.300v, want a refusal of the items only below %d", size, err, needed)
 		}
 	}
 }

@@ -40,6 +40,7 @@ func TestPackage(t *testing.T) {
 	})
 
 	t.Run("libraries", in.testLibraries)
+	t.Run("limits", in.testStatedLimits)
 	t.Run("pruning", in.testPruning)
 	t.Run("situations", in.testSituations)
 
