@@ -35,10 +35,10 @@ prepare_linters() {
   install_packages "${missing[@]}"
 
   # Debian and Ubuntu have older versions of Node.
-  if ! printf '%s\n' v26.0.0 "$(node --version)" | sort --version-sort --check=quiet; then
+  if ! printf '%s\n' v26.2.0 "$(node --version)" | sort --version-sort --check=quiet; then
     step "install Node from conda-forge"
     if ! conda_fetch nodejs=26; then
-      echo "Node is $(node --version): install 26 or later, or let this script get it from conda-forge with micromamba" >&2
+      echo "Node is $(node --version): install 26.2 or later, or let this script get it from conda-forge with micromamba" >&2
       exit 1
     fi
     PATH="$(conda_bin nodejs=26):$PATH"

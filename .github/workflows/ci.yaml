@@ -27,10 +27,32 @@ jobs:
           cache-dependency-path: "**/go.sum"
       - uses: actions/setup-node@v7
         with:
-          node-version: 26 # the oldest that the client supports
+          node-version: 26
           cache: npm
           cache-dependency-path: hack/page/package-lock.json
       - run: .ci/run
+
+  # The test helper depends on details of Node's test runner, which change between minor versions.
+  oldest-node:
+    runs-on: ubuntu-latest
+    timeout-minutes: 40
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v7
+        with:
+          go-version-file: go.mod
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 26.2.0 # the oldest that client/js/package.json accepts
+          cache: npm
+          cache-dependency-path: hack/page/package-lock.json
+      - run: npm ci --prefix hack/page
+      - run: go test -timeout 30m ./test/javascript
+        env:
+          CGO_ENABLED: "0"
+          POSNET_TEST_FULL: "1"
 
   # This is not part of .ci/run, because its result changes with the database of vulnerabilities.
   govulncheck:

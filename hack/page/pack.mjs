@@ -183,6 +183,7 @@ function writeUniversal(directory, version, source) {
     version,
     description: `The posnet command for ${platforms.join(", ")}`,
     license: clientManifest.license,
+    engines: clientManifest.engines,
     bin: { posnet: "launcher.mjs" },
     preferUnplugged: true,
   });

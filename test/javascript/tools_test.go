@@ -11,7 +11,7 @@ import (
 )
 
 // oldestNode is the oldest version of Node that posnet supports.
-const oldestNode = "26.1"
+const oldestNode = "26.2"
 
 // missingTool returns what to install, or "" if the tests can run.
 var missingTool = sync.OnceValue(findMissingTool)

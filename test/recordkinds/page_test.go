@@ -111,7 +111,7 @@ func checkPageSources(t *testing.T, examples []example) {
 // checkPageInNode runs the code with which the page encodes and summarizes a record.
 func checkPageInNode(t *testing.T, examples []example) {
 	if _, err := exec.LookPath("node"); err != nil {
-		suitetest.SkipMissing(t, "node is not installed: install Node 26 or later")
+		suitetest.SkipMissing(t, "node is not installed: install Node 26.2 or later")
 	}
 
 	suitetest.DependOnSources(t, "node/web")

@@ -30,7 +30,7 @@ func namesOnPage(t *testing.T, keys []types.PublicKey) []string {
 	suitetest.FullOnly(t, "JavaScript") // the first tier must not depend on the host's version of Node
 	suitetest.DependOnSources(t, "node/web")
 	if _, err := exec.LookPath("node"); err != nil {
-		suitetest.SkipMissing(t, "node is not installed: install Node 26 or later")
+		suitetest.SkipMissing(t, "node is not installed: install Node 26.2 or later")
 	}
 
 	dir := t.TempDir()
