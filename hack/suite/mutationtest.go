@@ -21,7 +21,7 @@ import (
 // mutatedPackages are the pure cores of docs/architecture.md, and other packages that decide much and need no network.
 var mutatedPackages = []string{
 	"internal/nettest", "internal/control/converge", "node/ledger", "node/consensus", "internal/control/poll",
-	"node/health/liveness", "internal/nettest/transfers",
+	"internal/control/inspect", "node/health/liveness", "internal/nettest/transfers",
 
 	"internal/cli/shrink", "internal/cli/lab/requirements", "internal/cli/lab/dialogue", "internal/cli/lab/agreement",
 	"internal/control/mining", "controllers/internal/miner", "controllers/internal/podcheck", "internal/manifest/inherit",

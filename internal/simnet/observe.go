@@ -25,7 +25,7 @@ func (n *network) observe() nettest.Observation {
 		Time: o.Time, Network: n.manifest, Disposable: true,
 		Nodes: map[string]nettest.Node{}, Processes: map[string]nettest.Process{},
 		Transitions: map[string][]nettest.Transition{}, Validators: polled.Validators, Staking: polled.Staking,
-		Ledger: n.poller.Ledger(context.Background(), transport{n}, n.orders.Ledger), ReadsBlocks: true,
+		Ledger: n.inspector.Ledger(context.Background(), transport{n}, n.poller.View(), n.orders.Ledger), ReadsBlocks: true,
 	}
 	for i, name := range n.names {
 		out.Transitions[name] = n.processes[i].transitions

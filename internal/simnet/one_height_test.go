@@ -101,7 +101,7 @@ func runWithSlowReads(t *testing.T, o Options) {
 	}}
 
 	err = n.run(t.Context(), o, func(status *v1alpha1.PosTestStatus, observation nettest.Observation) nettest.Orders {
-		observation.Ledger = n.poller.Ledger(t.Context(), slow, n.orders.Ledger)
+		observation.Ledger = n.inspector.Ledger(t.Context(), slow, n.poller.View(), n.orders.Ledger)
 		return test.Update(status, observation)
 	})
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// transport implements poll.Transport with direct calls of the nodes.
+// transport implements inspect.Transport with direct calls of the nodes.
 type transport struct{ network *network }
 
 func (t transport) Query(ctx context.Context, n *poll.Node, requests func(context.Context, poll.Client)) {

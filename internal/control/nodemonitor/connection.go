@@ -153,7 +153,7 @@ func (p *Poller) withClient(ctx context.Context, n *poll.Node, requests func(con
 	requests(ctx, c.client)
 }
 
-// transport implements poll.Transport with the connections of a poller.
+// transport implements inspect.Transport with the connections of a poller.
 type transport struct{ poller *Poller }
 
 func (t transport) Query(ctx context.Context, n *poll.Node, requests func(context.Context, poll.Client)) {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/client/light"
+	"github.com/posnet/posnet/internal/control/inspect"
 	"github.com/posnet/posnet/internal/control/mining"
 	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/internal/nodeaccess/nodeurl"
@@ -31,7 +32,7 @@ var podRequests = map[string]func(ctx context.Context, p *Poller, address string
 	"ledger": func(ctx context.Context, p *Poller, address string) {
 		var node poll.Node
 		node.Address = address
-		transport{p}.Connect(ctx, &node, func(poll.Socket) {})
+		transport{p}.Connect(ctx, &node, func(inspect.Socket) {})
 	},
 	"load": func(ctx context.Context, p *Poller, address string) {
 		p.fetchLoad(ctx, LoadTarget{Address: address}, &Snapshot{})

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/control/inspect"
 	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/internal/nettest"
 )
@@ -51,6 +52,7 @@ type Poller struct {
 	options     Options
 	network     Network
 	state       poll.Poller
+	inspector   inspect.Inspector
 	connections map[*poll.Node]*connection
 	wg          sync.WaitGroup // connections that are being closed or watched
 	isComplete  bool           // of the last poll, see poll.Result
@@ -98,7 +100,7 @@ func (p *Poller) PollLedger(ctx context.Context, o nettest.LedgerOrders) (l nett
 	ctx, cancel := context.WithTimeout(ctx, ledgerTimeouts*p.timeout())
 	defer cancel()
 
-	return p.state.Ledger(ctx, transport{p}, o)
+	return p.inspector.Ledger(ctx, transport{p}, p.state.View(), o)
 }
 
 // begin returns the nodes to poll. It keeps the connections of targets that did not change.

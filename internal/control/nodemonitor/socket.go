@@ -10,6 +10,7 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/control/inspect"
 	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/node/rpc/message"
 )
@@ -17,8 +18,14 @@ import (
 // maxHandshakeBytes limits the headers of a response, which the library would read without a limit. A node sends 200.
 const maxHandshakeBytes = 16 << 10
 
-// Connect implements poll.Connector. The context of PollLedger limits its time.
-func (t transport) Connect(ctx context.Context, n *poll.Node, use func(poll.Socket)) {
+// Package inspect compares no responses if a driver lacks these.
+var (
+	_ inspect.Connector = transport{}
+	_ inspect.Caller    = nodeClient{}
+)
+
+// Connect implements inspect.Connector. The context of PollLedger limits its time.
+func (t transport) Connect(ctx context.Context, n *poll.Node, use func(inspect.Socket)) {
 	stream := &limitedConn{left: maxHandshakeBytes}
 	stop := func() bool { return false }
 	defer func() { stop() }()
@@ -54,7 +61,7 @@ type limitedConn struct {
 
 func (c *limitedConn) Read(p []byte) (int, error) {
 	if c.left <= 0 {
-		return 0, poll.ErrTooLarge
+		return 0, inspect.ErrTooLarge
 	}
 
 	n, err := c.Conn.Read(p)
@@ -62,7 +69,7 @@ func (c *limitedConn) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// socket implements poll.Socket. Package client does not return the frames as they were sent.
+// socket implements inspect.Socket. Package client does not return the frames as they were sent.
 type socket struct {
 	conn   *websocket.Conn
 	ctx    context.Context // closes the connection when it ends
@@ -78,7 +85,7 @@ func (s socket) Receive() ([]byte, error) {
 
 	values := bytes.Count(frame, []byte(",")) + bytes.Count(frame, []byte("{")) + bytes.Count(frame, []byte("["))
 	if s.limits.Values > 0 && values > s.limits.Values {
-		return nil, poll.ErrTooLarge
+		return nil, inspect.ErrTooLarge
 	}
 
 	return frame, s.explain(err)
@@ -87,7 +94,7 @@ func (s socket) Receive() ([]byte, error) {
 func (s socket) explain(err error) error {
 	switch {
 	case errors.Is(err, websocket.ErrReadLimit):
-		return poll.ErrTooLarge
+		return inspect.ErrTooLarge
 	case err != nil && s.ctx.Err() != nil:
 		return errSocketTimeout
 	}

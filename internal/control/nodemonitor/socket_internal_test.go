@@ -9,6 +9,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
+	"github.com/posnet/posnet/internal/control/inspect"
 	"github.com/posnet/posnet/internal/control/poll"
 )
 
@@ -20,8 +21,8 @@ func TestSocketLimits(t *testing.T) {
 		want          error
 	}{
 		"large frame": {frame: strings.Repeat("1", listLimits.Bytes)},
-		"long frame":  {frame: strings.Repeat("1", listLimits.Bytes+1), want: poll.ErrTooLarge},
-		"many values": {frame: strings.Repeat("[", listLimits.Values+1), want: poll.ErrTooLarge},
+		"long frame":  {frame: strings.Repeat("1", listLimits.Bytes+1), want: inspect.ErrTooLarge},
+		"many values": {frame: strings.Repeat("[", listLimits.Values+1), want: inspect.ErrTooLarge},
 		"long header": {header: strings.Repeat("a", 2*maxHandshakeBytes), want: errNoSocket},
 	} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -35,7 +36,7 @@ func TestSocketLimits(t *testing.T) {
 		node.Address = server.Listener.Addr().String()
 
 		err := errNoSocket
-		transport{NewPoller(Options{})}.Connect(t.Context(), &node, func(s poll.Socket) { _, err = s.Receive() })
+		transport{NewPoller(Options{})}.Connect(t.Context(), &node, func(s inspect.Socket) { _, err = s.Receive() })
 		if !errors.Is(err, tt.want) {
 			t.Errorf("%s: got %v, want %v", name, err, tt.want)
 		}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/control/conditions"
+	"github.com/posnet/posnet/internal/testkits/polltest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -30,23 +31,23 @@ func TestWinnersOfANode(t *testing.T) {
 		"also if the chain has gone back":     {isTrusted: true, height: 50, want: 10},
 		"and at most those that fit one list": {isTrusted: true, height: 5000, want: message.MaxWinners},
 	} {
-		s := newScript(100)
-		s.isTrusted = tt.isTrusted
-		s.pollAfter(0)
-		s.heal(0, tt.height).ahead = tt.ahead
+		s := polltest.NewNetwork(100)
+		s.IsTrusted = tt.isTrusted
+		s.PollAfter(0)
+		s.Heal(0, tt.height).Ahead = tt.ahead
 
-		if got := s.pollAfter(time.Second).Nodes[0].Winners; len(got) != tt.want || got[0].Height != tt.height {
+		if got := s.PollAfter(time.Second).Nodes[0].Winners; len(got) != tt.want || got[0].Height != tt.height {
 			t.Errorf("%s: got %d winners, want %d from height %d down: %+v", name, len(got), tt.want, tt.height, got[:min(1, len(got))])
 		}
 	}
 }
 
 func TestWinnersAreKeptUntilThereIsANewBlock(t *testing.T) {
-	s := newScript(5)
-	s.pollAfter(0)
-	s.nodes["v0"].winnersErr = io.EOF
+	s := polltest.NewNetwork(5)
+	s.PollAfter(0)
+	s.Nodes["v0"].WinnersErr = io.EOF
 
-	if n := s.pollAfter(time.Second).Nodes[0]; n.Err != nil || len(n.Winners) != 5 {
+	if n := s.PollAfter(time.Second).Nodes[0]; n.Err != nil || len(n.Winners) != 5 {
 		t.Errorf("the node is %+v", n)
 	}
 }
@@ -63,29 +64,29 @@ func TestHeadIsAskedForTheBlocksOfNodesThatAreFarBehind(t *testing.T) {
 		"unless it has pruned theirs":        {heights: []uint64{49, 50}, earliest: 50, want: []uint64{50}},
 		"for at most eight":                  {heights: []uint64{1, 2, 3, 4, 5, 6, 7, 8, 9}, want: []uint64{1, 2, 3, 4, 5, 6, 7, 8}},
 	} {
-		s := newScript(100)
-		s.changeAll(func(n *scriptedNode) { n.status.EarliestHeight = tt.earliest })
-		s.pollAfter(0)
+		s := polltest.NewNetwork(100)
+		s.ChangeAll(func(n *polltest.Node) { n.Report.EarliestHeight = tt.earliest })
+		s.PollAfter(0)
 
-		s.nodes["v0"].err = io.EOF
+		s.Nodes["v0"].Err = io.EOF
 		for _, height := range tt.heights {
-			s.grow(len(s.targets)+1, height)
+			s.Grow(len(s.Targets)+1, height)
 		}
 
-		blocks := s.pollAfter(time.Second).Head.Blocks
-		if got := slices.Sorted(maps.Keys(blocks)); !slices.Equal(got, tt.want) || blocks[got[0]] != blockHash(got[0]) {
+		blocks := s.PollAfter(time.Second).Head.Blocks
+		if got := slices.Sorted(maps.Keys(blocks)); !slices.Equal(got, tt.want) || blocks[got[0]] != polltest.BlockHash(got[0]) {
 			t.Errorf("%s: got %v, want those of the heights %v", name, blocks, tt.want)
 		}
 	}
 }
 
 func TestOldestBlock(t *testing.T) {
-	s := newScript(0)
-	node := s.nodes["v0"]
+	s := polltest.NewNetwork(0)
+	node := s.Nodes["v0"]
 	requests := 0
-	node.alterBlock = func(w *message.Winner) {
-		w.Time = node.status.StartedAt
-		if w.Height+20 < node.status.Height {
+	node.AlterBlock = func(w *message.Winner) {
+		w.Time = node.Report.StartedAt
+		if w.Height+20 < node.Report.Height {
 			requests++
 		}
 	}
@@ -104,25 +105,25 @@ func TestOldestBlock(t *testing.T) {
 		{"after a restart", func(s *message.Status) { s.StartedAt++ }, 60, 3},
 		{"after a restart with a short chain", func(s *message.Status) { s.StartedAt, s.Height, s.EarliestHeight = 9, 3, 1 }, 1, 3},
 	} {
-		step.change(&node.status)
+		step.change(&node.Report)
 
-		got := cmp.Or(s.pollAfter(time.Second).Nodes[0].OldestBlock, &message.Winner{Time: node.status.StartedAt})
-		if got.Height != step.want || got.Time != node.status.StartedAt || requests != step.wantRequests {
+		got := cmp.Or(s.PollAfter(time.Second).Nodes[0].OldestBlock, &message.Winner{Time: node.Report.StartedAt})
+		if got.Height != step.want || got.Time != node.Report.StartedAt || requests != step.wantRequests {
 			t.Errorf("%s: got %+v after %d requests, want block %d after %d", step.name, got, requests, step.want, step.wantRequests)
 		}
 	}
 }
 
 func TestForkOutlastsTheTimeoutsOfANode(t *testing.T) {
-	s := newScript(100)
-	s.nodes["v1"].alterBlock = func(w *message.Winner) { w.Hash[0]++ }
-	s.nodes["v1"].status.HeadHash = types.Hash{1}
+	s := polltest.NewNetwork(100)
+	s.Nodes["v1"].AlterBlock = func(w *message.Winner) { w.Hash[0]++ }
+	s.Nodes["v1"].Report.HeadHash = types.Hash{1}
 
 	expectFork := func(when string, want bool) {
 		t.Helper()
 
 		var o conditions.Observation
-		for _, n := range s.pollAfter(time.Second).Nodes {
+		for _, n := range s.PollAfter(time.Second).Nodes {
 			o.Nodes = append(o.Nodes, n.Node)
 		}
 		status := conditions.Status(o, v1alpha1.PosNetworkStatus{})
@@ -132,15 +133,15 @@ func TestForkOutlastsTheTimeoutsOfANode(t *testing.T) {
 	}
 	expectFork("at first", true)
 
-	s.nodes["v1"].err = context.DeadlineExceeded
+	s.Nodes["v1"].Err = context.DeadlineExceeded
 	for range 3 {
 		expectFork("after a timeout", true)
 	}
 
-	s.changeAll(func(n *scriptedNode) { n.status.Height = 200 })
+	s.ChangeAll(func(n *polltest.Node) { n.Report.Height = 200 })
 	expectFork("when the others are far ahead", true)
 
-	s.nodes["v1"].err, s.nodes["v1"].alterBlock = nil, nil
-	s.nodes["v1"].status.HeadHash = types.Hash{}
+	s.Nodes["v1"].Err, s.Nodes["v1"].AlterBlock = nil, nil
+	s.Nodes["v1"].Report.HeadHash = types.Hash{}
 	expectFork("when it has their chain", false)
 }

@@ -2,14 +2,13 @@ package poll
 
 import (
 	"context"
-	"errors"
 
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
-// Client is the part of a node's client API that a poll uses. If a node lacks an operation or a block, the error is a
-// message.Error with the status 404.
+// Client is the part of a node's client API that a poll and package inspect use. If a node lacks an operation or a
+// block, the error is a message.Error with the status 404.
 type Client interface {
 	Status(ctx context.Context) (message.Status, error)
 	// WinnersUpTo returns the winners up to a height (0: the latest), newest first.
@@ -47,22 +46,4 @@ type Connection interface {
 type Transport interface {
 	// Query calls requests with the client of a node, unless there is no connection to it. The responses may be lists.
 	Query(ctx context.Context, n *Node, requests func(context.Context, Client))
-	// Broadcast submits a record to nodes, and ignores their responses.
-	Broadcast(ctx context.Context, nodes []*Node, r *types.Record)
 }
-
-// Connector is a Transport that can open further connections. A probe needs them for requests that wait, or that start
-// a stream. Without them, it compares no responses: simulated nodes all run the same code.
-type Connector interface {
-	// Connect calls use with a new connection to a node, if it can make one. The connection ends with ctx.
-	Connect(ctx context.Context, n *Node, use func(Socket))
-}
-
-// Socket is a websocket to a node. It must not be used after an error.
-type Socket interface {
-	Send(message.Request) error
-	Receive() (frame []byte, err error)
-}
-
-// ErrTooLarge is the error of a Socket whose frame exceeds the limit for nodes that are not trusted.
-var ErrTooLarge = errors.New("a response is too large")

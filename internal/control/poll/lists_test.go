@@ -6,35 +6,36 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/testkits/polltest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
 func TestFailedListsAreRequestedAgain(t *testing.T) {
-	for list, setError := range map[string]func(*scriptedNode, error){
-		"validators": func(n *scriptedNode, err error) { n.listsErr = err },
-		"fairness":   func(n *scriptedNode, err error) { n.fairnessErr = err },
-		"evidence":   func(n *scriptedNode, err error) { n.evidenceErr = err },
-		"staking":    func(n *scriptedNode, err error) { n.stakingErr = err },
+	for list, setError := range map[string]func(*polltest.Node, error){
+		"validators": func(n *polltest.Node, err error) { n.ListsErr = err },
+		"fairness":   func(n *polltest.Node, err error) { n.FairnessErr = err },
+		"evidence":   func(n *polltest.Node, err error) { n.EvidenceErr = err },
+		"staking":    func(n *polltest.Node, err error) { n.StakingErr = err },
 	} {
 		t.Run(list, func(t *testing.T) {
-			s := newScript(5)
-			s.changeAll(func(n *scriptedNode) {
-				enableStaking(n)
-				n.evidence.Proposals = []message.ProposalEvidence{doubleProposal(0)}
+			s := polltest.NewNetwork(5)
+			s.ChangeAll(func(n *polltest.Node) {
+				polltest.EnableStaking(n)
+				n.Evidence.Proposals = []message.ProposalEvidence{doubleProposal(0)}
 				setError(n, io.EOF)
 			})
-			if r := s.pollAfter(0); r.IsComplete() || r.Validators != nil {
+			if r := s.PollAfter(0); r.IsComplete() || r.Validators != nil {
 				t.Fatalf("the result is %+v", r)
 			}
 
-			s.changeAll(func(n *scriptedNode) { setError(n, nil) })
-			first := s.pollAfter(time.Second)
+			s.ChangeAll(func(n *polltest.Node) { setError(n, nil) })
+			first := s.PollAfter(time.Second)
 			if !first.IsComplete() || first.Fairness == nil || first.Staking == nil || len(first.ProposalEvidence) != 1 {
 				t.Fatalf("the result is %+v", first)
 			}
 
-			if s.pollAfter(time.Second).Validators != first.Validators {
+			if s.PollAfter(time.Second).Validators != first.Validators {
 				t.Error("the lists were requested again without a new block")
 			}
 		})
@@ -43,10 +44,10 @@ func TestFailedListsAreRequestedAgain(t *testing.T) {
 
 func TestOnlyATrustedNetworkKeepsTheParticipantsOfTheAudit(t *testing.T) {
 	for _, isTrusted := range []bool{false, true} {
-		s := newScript(5)
-		s.isTrusted = isTrusted
+		s := polltest.NewNetwork(5)
+		s.IsTrusted = isTrusted
 
-		if r := s.pollAfter(0); (r.Fairness.Participants != nil) != isTrusted || r.Staking != nil {
+		if r := s.PollAfter(0); (r.Fairness.Participants != nil) != isTrusted || r.Staking != nil {
 			t.Errorf("trusted is %v: the audit is %+v, and the pools without staking are %+v", isTrusted, r.Fairness, r.Staking)
 		}
 	}
@@ -54,32 +55,32 @@ func TestOnlyATrustedNetworkKeepsTheParticipantsOfTheAudit(t *testing.T) {
 
 func TestSingleNodeUpdatesTheListsUnlessItIsBehind(t *testing.T) {
 	for height, want := range map[uint64]int{49: 0, 50: 1} {
-		s := newScript(50)
-		s.pollAfter(0)
+		s := polltest.NewNetwork(50)
+		s.PollAfter(0)
 
-		s.changeAll(func(n *scriptedNode) { n.err = io.EOF })
-		s.heal(0, height).evidence.Proposals = []message.ProposalEvidence{doubleProposal(0)}
-		if got := s.pollAfter(time.Second).ProposalEvidence; len(got) != want {
+		s.ChangeAll(func(n *polltest.Node) { n.Err = io.EOF })
+		s.Heal(0, height).Evidence.Proposals = []message.ProposalEvidence{doubleProposal(0)}
+		if got := s.PollAfter(time.Second).ProposalEvidence; len(got) != want {
 			t.Errorf("at height %d, the evidence is %+v, want %d entries", height, got, want)
 		}
 	}
 }
 
 func TestListsGoBackOnlyWithAQuorum(t *testing.T) {
-	s := newScript(50)
-	s.pollAfter(0)
+	s := polltest.NewNetwork(50)
+	s.PollAfter(0)
 
-	for _, n := range s.nodes {
-		n.err = io.EOF
+	for _, n := range s.Nodes {
+		n.Err = io.EOF
 	}
-	s.heal(0, 7)
-	if got := s.pollAfter(time.Second).Validators.Height; got != 51 {
+	s.Heal(0, 7)
+	if got := s.PollAfter(time.Second).Validators.Height; got != 51 {
 		t.Errorf("a single node that is behind has replaced the lists by those of height %d", got)
 	}
 
-	s.heal(1, 7)
-	s.heal(2, 7)
-	if got := s.pollAfter(time.Second).Validators.Height; got != 8 {
+	s.Heal(1, 7)
+	s.Heal(2, 7)
+	if got := s.PollAfter(time.Second).Validators.Height; got != 8 {
 		t.Errorf("after a restore, the lists are those of height %d", got)
 	}
 }
@@ -91,7 +92,7 @@ func TestOnlyValidEvidenceCounts(t *testing.T) {
 		for i, v := range []*types.Vote{&e.First, &e.Second} {
 			*v = types.Vote{Kind: types.Prevote, Height: 1, Round: round, Block: types.Hash{byte(i + 1)}}
 			v.Validator = e.Validator
-			v.Signature = signer.Sign(v.SignBytes(networkID))
+			v.Signature = signer.Sign(v.SignBytes(polltest.NetworkID))
 		}
 		return e
 	}
@@ -101,17 +102,17 @@ func TestOnlyValidEvidenceCounts(t *testing.T) {
 	sameVotes.Second = first.First
 	misattributed.Validator = other.Public()
 
-	s := newScript(1)
+	s := polltest.NewNetwork(1)
 	for i, step := range []struct{ reported, want []message.Evidence }{
 		{[]message.Evidence{forged, first, sameVotes}, []message.Evidence{first}},
 		{[]message.Evidence{second, misattributed, forged, first}, []message.Evidence{second, first}},
 		{nil, []message.Evidence{second, first}}, // the head has lost its disk
 	} {
-		for _, n := range s.nodes {
-			n.evidence = message.EvidenceList{Evidence: step.reported, Proposals: make([]message.ProposalEvidence, 1)}
+		for _, n := range s.Nodes {
+			n.Evidence = message.EvidenceList{Evidence: step.reported, Proposals: make([]message.ProposalEvidence, 1)}
 		}
 
-		if r := s.pollAfter(time.Second); !slices.Equal(r.Evidence, step.want) || len(r.ProposalEvidence) > 0 {
+		if r := s.PollAfter(time.Second); !slices.Equal(r.Evidence, step.want) || len(r.ProposalEvidence) > 0 {
 			t.Errorf("poll %d: the evidence is %+v and %+v", i, r.Evidence, r.ProposalEvidence)
 		}
 	}
@@ -126,7 +127,7 @@ func doubleProposal(round uint32) (e message.ProposalEvidence) {
 
 	for i, signature := range []*types.ProposalSignature{&e.First, &e.Second} {
 		p := types.Proposal{Height: 1, Round: round, Header: types.Header{Records: uint32(i)}}
-		*signature = types.ProposalSignature{Block: p.Block(), Signature: key.Sign(p.SignBytes(networkID))}
+		*signature = types.ProposalSignature{Block: p.Block(), Signature: key.Sign(p.SignBytes(polltest.NetworkID))}
 	}
 
 	return e
@@ -135,15 +136,15 @@ func doubleProposal(round uint32) (e message.ProposalEvidence) {
 func TestEvidenceIsReplacedOnlyByMore(t *testing.T) {
 	first, second := doubleProposal(0), doubleProposal(1)
 
-	s := newScript(1)
+	s := polltest.NewNetwork(1)
 	for i, step := range []struct{ reported, want []message.ProposalEvidence }{
 		{[]message.ProposalEvidence{first}, []message.ProposalEvidence{first}},
 		{[]message.ProposalEvidence{second, {}, {}}, []message.ProposalEvidence{first}},
 		{[]message.ProposalEvidence{second, first}, []message.ProposalEvidence{second, first}},
 	} {
-		s.changeAll(func(n *scriptedNode) { n.evidence.Proposals = step.reported })
+		s.ChangeAll(func(n *polltest.Node) { n.Evidence.Proposals = step.reported })
 
-		if got := s.pollAfter(time.Second).ProposalEvidence; !slices.Equal(got, step.want) {
+		if got := s.PollAfter(time.Second).ProposalEvidence; !slices.Equal(got, step.want) {
 			t.Errorf("poll %d: the evidence is %+v", i, got)
 		}
 	}

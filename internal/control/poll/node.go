@@ -93,6 +93,9 @@ func (n *Node) Fail(err error) {
 	n.Blocks = blocks
 }
 
+// HasTimedOut reports whether the last poll of the node has timed out. Status is then nil, or that of an earlier poll.
+func (n *Node) HasTimedOut() bool { return n.timeouts > 0 }
+
 // knownHeight returns the height of the newest block that the node is known to have.
 func (n *Node) knownHeight() (height uint64) {
 	if n.Status != nil {

@@ -2,7 +2,7 @@
 // the confirmed height, and the lists that this one reports. Operator, laptop and simulator share it.
 //
 // It has no clock, goroutines or connections. A driver makes one poll in three steps: Begin, then Ask or Fail for each
-// node that has an address, then Finish.
+// node that has an address, then Finish. While a network test runs, package inspect continues from the View.
 package poll
 
 import (
@@ -41,7 +41,7 @@ type Result struct {
 
 // IsComplete reports whether no node timed out, and the head has sent its lists.
 func (r Result) IsComplete() bool {
-	timedOut := func(n Node) bool { return n.timeouts > 0 }
+	timedOut := func(n Node) bool { return n.HasTimedOut() }
 
 	return !slices.ContainsFunc(r.Nodes, timedOut) && (r.Head == nil || r.Validators != nil)
 }
@@ -59,9 +59,6 @@ type Poller struct {
 	confirmedHeight uint64 // of the last head
 	required        requiredHeight
 	lists           listCache
-
-	comparison comparison
-	probe      *probe // the newest one; nil: none
 }
 
 // Begin starts a poll, and returns the nodes in the order of the targets. A target that did not change has the same
@@ -118,8 +115,21 @@ func (p *Poller) Finish(ctx context.Context, t Transport, now time.Time) Result 
 	return r
 }
 
-// Head returns the node with the confirmed height at the last poll; nil: no node responded.
-func (p *Poller) Head() *Node { return p.head }
+// View is the last poll, for further requests to its nodes. Unlike a Result, it has the nodes that a Transport knows, so
+// it is valid only until the next poll begins. Its user must not change them.
+type View struct {
+	NetworkID types.Hash
+	Time      time.Time // when the poll ended
+	Turn      int       // counts the polls, so that nodes can take turns
+
+	Nodes []*Node // in the order of the targets
+	Head  *Node   // the one with the confirmed height; nil: no node responded
+}
+
+// View returns the last poll.
+func (p *Poller) View() View {
+	return View{NetworkID: p.network.ID, Time: p.polledAt, Turn: p.turn, Nodes: p.nodes, Head: p.head}
+}
 
 // Voter returns the head, or an equally high node that counts if the head does not. A node that is cut off accepts
 // records that no block includes.

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/control/poll"
+	"github.com/posnet/posnet/internal/testkits/polltest"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -19,11 +20,11 @@ func TestTargetIsANewNodeIfMoreThanItsStakeChanges(t *testing.T) {
 		"instance": func(t *poll.Target) { t.Instance = "2" },
 	} {
 		var p poll.Poller
-		changed := target(0)
+		changed := polltest.Target(0)
 		change(&changed)
 
-		before := p.Begin(poll.Network{Targets: []poll.Target{target(0), target(1)}})
-		after := p.Begin(poll.Network{Targets: []poll.Target{target(1), changed}})
+		before := p.Begin(poll.Network{Targets: []poll.Target{polltest.Target(0), polltest.Target(1)}})
+		after := p.Begin(poll.Network{Targets: []poll.Target{polltest.Target(1), changed}})
 		if after[0] != before[1] || (after[1] == before[0]) != (field == "stake") || after[1].Stake != changed.Stake {
 			t.Errorf("after a change of its %s, the node is %+v", field, after[1])
 		}
@@ -33,21 +34,21 @@ func TestTargetIsANewNodeIfMoreThanItsStakeChanges(t *testing.T) {
 // Ask is called concurrently for the nodes of a poll.
 func TestEqualTargetsHaveSeparateNodes(t *testing.T) {
 	var p poll.Poller
-	p.Begin(poll.Network{Targets: []poll.Target{target(0)}})
+	p.Begin(poll.Network{Targets: []poll.Target{polltest.Target(0)}})
 
-	if nodes := p.Begin(poll.Network{Targets: []poll.Target{target(0), target(0)}}); nodes[0] == nodes[1] {
+	if nodes := p.Begin(poll.Network{Targets: []poll.Target{polltest.Target(0), polltest.Target(0)}}); nodes[0] == nodes[1] {
 		t.Error("they share one")
 	}
 }
 
 func TestMismatchNamesTheNodeThatResponds(t *testing.T) {
-	s := newScript(5)
-	s.nodes["v0"].status.Network = "beta"
-	s.nodes["v0"].status.NetworkID = types.Hash{99}
-	s.nodes["v1"].status.Name = "mallory"
-	s.nodes["v1"].status.Key = types.PublicKey{99}
+	s := polltest.NewNetwork(5)
+	s.Nodes["v0"].Report.Network = "beta"
+	s.Nodes["v0"].Report.NetworkID = types.Hash{99}
+	s.Nodes["v1"].Report.Name = "mallory"
+	s.Nodes["v1"].Report.Key = types.PublicKey{99}
 
-	r := s.pollAfter(0)
+	r := s.PollAfter(0)
 	for i, want := range []string{"v0:1, the address of v0, belongs to network beta", "v1:1, the address of v1, is validator mallory"} {
 		if n := r.Nodes[i]; !strings.Contains(n.Mismatch, want) || n.Winners != nil {
 			t.Errorf("the node is %+v, want the mismatch %q", n, want)
@@ -56,22 +57,22 @@ func TestMismatchNamesTheNodeThatResponds(t *testing.T) {
 }
 
 func TestPollWithoutResponsesIsCompleteAndHasNoHead(t *testing.T) {
-	s := newScript(5)
-	s.changeAll(func(n *scriptedNode) { n.err = io.EOF })
+	s := polltest.NewNetwork(5)
+	s.ChangeAll(func(n *polltest.Node) { n.Err = io.EOF })
 
-	if r := s.pollAfter(0); !r.IsComplete() || r.Head != nil || s.poller.Head() != nil || s.poller.Voter() != nil {
+	if r := s.PollAfter(0); !r.IsComplete() || r.Head != nil || s.Poller.View().Head != nil || s.Poller.Voter() != nil {
 		t.Errorf("the result is %+v", r)
 	}
 }
 
 func TestLaterPollsDoNotChangeAResult(t *testing.T) {
-	s := newScript(5)
-	s.changeAll(func(n *scriptedNode) { n.status.Step = "prevote" })
-	first := s.pollAfter(0)
-	firstTime := s.now
+	s := polltest.NewNetwork(5)
+	s.ChangeAll(func(n *polltest.Node) { n.Report.Step = "prevote" })
+	first := s.PollAfter(0)
+	firstTime := s.Now
 
-	s.changeAll(func(n *scriptedNode) { n.status.Height++ })
-	s.pollAfter(time.Second)
+	s.ChangeAll(func(n *polltest.Node) { n.Report.Height++ })
+	s.PollAfter(time.Second)
 
 	if first.Head != &first.Nodes[1] || first.Head.Status.Height != 5 || !first.Head.WorkingSince.Equal(firstTime) {
 		t.Errorf("its head is %+v", first.Head)
@@ -89,15 +90,15 @@ func TestVoter(t *testing.T) {
 		"else the first that counts": {[]string{"v0", "v1"}, 5, "v2"},
 		"but not one that is behind": {[]string{"v0", "v1"}, 4, "v1"},
 	} {
-		s := newScript(5)
-		s.heal(2, tt.otherHeight)
-		s.heal(3, tt.otherHeight)
+		s := polltest.NewNetwork(5)
+		s.Heal(2, tt.otherHeight)
+		s.Heal(3, tt.otherHeight)
 		for _, n := range tt.notVoting {
-			s.nodes[n].status.Voting = false
+			s.Nodes[n].Report.Voting = false
 		}
-		s.pollAfter(0)
+		s.PollAfter(0)
 
-		if head, voter := s.poller.Head().Name, s.poller.Voter().Name; head != "v1" || voter != tt.want {
+		if head, voter := s.Poller.View().Head.Name, s.Poller.Voter().Name; head != "v1" || voter != tt.want {
 			t.Errorf("%s: the head is %s and the voter %s, want %s", name, head, voter, tt.want)
 		}
 	}

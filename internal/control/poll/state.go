@@ -38,7 +38,7 @@ func (p *Poller) assess() {
 	reports := make([]liveness.Report, len(p.nodes))
 	for i, n := range p.nodes {
 		n.IsIsolated = expectsQuorum && n.lacksQuorum()
-		n.IsAbsent = n.Status != nil && (n.timeouts > 0 || n.Status.Height < p.required.height)
+		n.IsAbsent = n.Status != nil && (n.HasTimedOut() || n.Status.Height < p.required.height)
 		n.State = n.state()
 		reports[i] = liveness.Report{Name: n.Name, Status: n.Status, IsLate: n.IsAbsent || n.IsIsolated}
 	}

@@ -12,22 +12,23 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/posnet/posnet/internal/control/poll"
+	"github.com/posnet/posnet/internal/testkits/polltest"
 	"github.com/posnet/posnet/node/types"
 )
 
 // events change how a healthy node responds to one poll.
-var events = map[string]func(*scriptedNode, *poll.Target){
-	"responds":      func(*scriptedNode, *poll.Target) {},
-	"timeout":       func(n *scriptedNode, _ *poll.Target) { n.err = fmt.Errorf("dial: %w", context.DeadlineExceeded) },
-	"late winners":  func(n *scriptedNode, _ *poll.Target) { n.winnersErr = os.ErrDeadlineExceeded },
-	"closed":        func(n *scriptedNode, _ *poll.Target) { n.err = io.EOF },
-	"not ready":     func(n *scriptedNode, _ *poll.Target) { n.status.Ready = false },
-	"not voting":    func(n *scriptedNode, _ *poll.Target) { n.status.Voting = false },
-	"other key":     func(n *scriptedNode, _ *poll.Target) { n.status.Key = types.PublicKey{99} },
-	"other network": func(n *scriptedNode, _ *poll.Target) { n.status.NetworkID = types.Hash{99} },
-	"no address":    func(_ *scriptedNode, t *poll.Target) { t.Address = "" },
-	"new stake":     func(n *scriptedNode, t *poll.Target) { t.Stake, n.err = 2, context.DeadlineExceeded },
-	"new instance":  func(n *scriptedNode, t *poll.Target) { t.Instance, n.err = "2", context.DeadlineExceeded },
+var events = map[string]func(*polltest.Node, *poll.Target){
+	"responds":      func(*polltest.Node, *poll.Target) {},
+	"timeout":       func(n *polltest.Node, _ *poll.Target) { n.Err = fmt.Errorf("dial: %w", context.DeadlineExceeded) },
+	"late winners":  func(n *polltest.Node, _ *poll.Target) { n.WinnersErr = os.ErrDeadlineExceeded },
+	"closed":        func(n *polltest.Node, _ *poll.Target) { n.Err = io.EOF },
+	"not ready":     func(n *polltest.Node, _ *poll.Target) { n.Report.Ready = false },
+	"not voting":    func(n *polltest.Node, _ *poll.Target) { n.Report.Voting = false },
+	"other key":     func(n *polltest.Node, _ *poll.Target) { n.Report.Key = types.PublicKey{99} },
+	"other network": func(n *polltest.Node, _ *poll.Target) { n.Report.NetworkID = types.Hash{99} },
+	"no address":    func(_ *polltest.Node, t *poll.Target) { t.Address = "" },
+	"new stake":     func(n *polltest.Node, t *poll.Target) { t.Stake, n.Err = 2, context.DeadlineExceeded },
+	"new instance":  func(n *polltest.Node, t *poll.Target) { t.Instance, n.Err = "2", context.DeadlineExceeded },
 }
 
 func TestStateAfterEvents(t *testing.T) {
@@ -60,14 +61,14 @@ func TestStateAfterEvents(t *testing.T) {
 		{"responds, timeout, new instance", poll.Unknown, false},
 	} {
 		t.Run(tt.events, func(t *testing.T) {
-			s := newScript(0)
+			s := polltest.NewNetwork(0)
 			var r poll.Result
 			for height, event := range strings.Split(tt.events, ", ") {
-				for i := range scriptSize {
-					s.heal(i, uint64(height))
+				for i := range polltest.Size {
+					s.Heal(i, uint64(height))
 				}
-				events[event](s.nodes["v0"], &s.targets[0])
-				r = s.pollAfter(time.Second)
+				events[event](s.Nodes["v0"], &s.Targets[0])
+				r = s.PollAfter(time.Second)
 			}
 
 			n := r.Nodes[0]
@@ -98,10 +99,10 @@ func TestLagInFirstPoll(t *testing.T) {
 		{90, 100, poll.CaughtUp},
 		{89, 100, poll.NotCaughtUp},
 	} {
-		s := newScript(tt.others)
-		s.heal(0, tt.height)
+		s := polltest.NewNetwork(tt.others)
+		s.Heal(0, tt.height)
 
-		if got := s.pollAfter(0).Nodes[0].State; got != tt.want {
+		if got := s.PollAfter(0).Nodes[0].State; got != tt.want {
 			t.Errorf("at height %d of %d, the node is %q, want %q", tt.height, tt.others, got, tt.want)
 		}
 	}
@@ -112,11 +113,11 @@ func TestRequiredHeightAdvancesAfterTheCatchUpTime(t *testing.T) {
 		2499 * time.Millisecond: poll.CaughtUp,
 		2500 * time.Millisecond: poll.NotCaughtUp,
 	} {
-		s := newScript(5)
-		s.heal(0, 4)
-		s.pollAfter(0)
+		s := polltest.NewNetwork(5)
+		s.Heal(0, 4)
+		s.PollAfter(0)
 
-		if got := s.pollAfter(wait).Nodes[0].State; got != want {
+		if got := s.PollAfter(wait).Nodes[0].State; got != want {
 			t.Errorf("after %v without the newest block, the node is %q, want %q", wait, got, want)
 		}
 	}
@@ -134,25 +135,25 @@ func TestNodeWithoutAQuorumOfPeersIsIsolated(t *testing.T) {
 		"its missing peers are down": {online: 2, total: 4, down: []string{"v2", "v3"}},
 		"it reports no stakes":       {},
 	} {
-		s := newScript(5)
-		s.nodes["v0"].status.OnlineStake = tt.online
-		s.nodes["v0"].status.TotalStake = tt.total
+		s := polltest.NewNetwork(5)
+		s.Nodes["v0"].Report.OnlineStake = tt.online
+		s.Nodes["v0"].Report.TotalStake = tt.total
 		for _, down := range tt.down {
-			s.nodes[down].err = io.EOF
+			s.Nodes[down].Err = io.EOF
 		}
 
-		if n := s.pollAfter(0).Nodes[0]; n.IsIsolated != tt.want || n.Standing.CountsForQuorum == tt.want {
+		if n := s.PollAfter(0).Nodes[0]; n.IsIsolated != tt.want || n.Standing.CountsForQuorum == tt.want {
 			t.Errorf("%s: isolated is %v and the standing %+v, want isolated to be %v", name, n.IsIsolated, n.Standing, tt.want)
 		}
 	}
 }
 
 func TestNodeDoesNotCountAfterOneTimeout(t *testing.T) {
-	s := newScript(5)
-	s.pollAfter(0)
-	s.nodes["v0"].err = context.DeadlineExceeded
+	s := polltest.NewNetwork(5)
+	s.PollAfter(0)
+	s.Nodes["v0"].Err = context.DeadlineExceeded
 
-	r := s.pollAfter(time.Second)
+	r := s.PollAfter(time.Second)
 	if n := r.Nodes[0]; !n.IsAbsent || n.Standing.CountsForQuorum || r.IsComplete() {
 		t.Errorf("the node is %+v, and the result is complete: %v", n, r.IsComplete())
 	}
@@ -167,10 +168,10 @@ func TestLaggingNode(t *testing.T) {
 		maxInterval := rapid.IntRange(50, 5000).Draw(t, "longest interval in ms")
 		limit := 2 * (catchUpTime + time.Duration(maxInterval)*time.Millisecond)
 
-		s := newScript(1)
-		s.heal(1, 1_000_000)
-		s.pollAfter(0)
-		confirmedAt := map[uint64]time.Time{1: s.now}
+		s := polltest.NewNetwork(1)
+		s.Heal(1, 1_000_000)
+		s.PollAfter(0)
+		confirmedAt := map[uint64]time.Time{1: s.Now}
 		var confirmed, own uint64 = 1, 1
 
 		for range 40 {
@@ -179,18 +180,18 @@ func TestLaggingNode(t *testing.T) {
 			if rapid.IntRange(0, 9).Draw(t, "sync") == 9 {
 				own = rapid.Uint64Range(own, confirmed).Draw(t, "own height")
 			}
-			s.heal(0, own)
-			s.heal(2, confirmed)
-			s.heal(3, confirmed)
+			s.Heal(0, own)
+			s.Heal(2, confirmed)
+			s.Heal(3, confirmed)
 
-			r := s.pollAfter(time.Duration(rapid.IntRange(1, maxInterval).Draw(t, "interval in ms")) * time.Millisecond)
+			r := s.PollAfter(time.Duration(rapid.IntRange(1, maxInterval).Draw(t, "interval in ms")) * time.Millisecond)
 			for height := previous + 1; height <= confirmed; height++ {
-				confirmedAt[height] = s.now
+				confirmedAt[height] = s.Now
 			}
 
 			var lag time.Duration
 			if own < confirmed {
-				lag = s.now.Sub(confirmedAt[own+1])
+				lag = s.Now.Sub(confirmedAt[own+1])
 			}
 			if got := r.Nodes[0].State; lag < catchUpTime && got != poll.CaughtUp || lag > limit && got != poll.NotCaughtUp {
 				t.Fatalf("the node lacks a block for %v, and is %q", lag, got)

@@ -1,4 +1,4 @@
-package poll
+package inspect
 
 import (
 	"encoding/json"

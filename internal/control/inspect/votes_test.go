@@ -1,4 +1,4 @@
-package poll_test
+package inspect_test
 
 import (
 	"context"
@@ -9,14 +9,15 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/nettest"
+	"github.com/posnet/posnet/internal/testkits/polltest"
 )
 
 // reportVotes makes node i report the height 10*(i+1)+k for the votes of validator k.
 func reportVotes(s *script, witnesses ...int) {
 	for _, i := range witnesses {
-		n := s.nodes[target(i).Name]
-		for k := range n.votes {
-			n.votes[k] = uint64(10*(i+1) + k)
+		n := s.Nodes[polltest.Target(i).Name]
+		for k := range n.Votes {
+			n.Votes[k] = uint64(10*(i+1) + k)
 		}
 	}
 }
@@ -35,10 +36,10 @@ func TestVotesAreThoseThatOtherNodesHaveReceived(t *testing.T) {
 	} {
 		s := newScript(5)
 		reportVotes(s, 0, 1, 2)
-		s.pollAfter(time.Second)
-		for i := range scriptSize {
+		s.PollAfter(time.Second)
+		for i := range polltest.Size {
 			if !slices.Contains(tt.responding, i) {
-				s.nodes[target(i).Name].err = tt.othersErr
+				s.Nodes[polltest.Target(i).Name].Err = tt.othersErr
 			}
 		}
 

@@ -1,9 +1,8 @@
-package poll_test
+package inspect_test
 
 import (
 	"cmp"
 	"context"
-	"encoding/binary"
 	"errors"
 	"reflect"
 	"slices"
@@ -12,8 +11,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/control/inspect"
 	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/internal/nettest"
+	"github.com/posnet/posnet/internal/testkits/polltest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -35,16 +36,11 @@ type chainNode struct {
 
 func atMillisecond(ms uint64) message.Timestamp { return message.Timestamp(ms * 1e6) }
 
-func blockHash(height uint64) (hash types.Hash) {
-	binary.BigEndian.PutUint64(hash[:], height)
-	return hash
-}
-
 func (n *chainNode) WinnersUpTo(_ context.Context, height uint64, limit int) (list []message.Winner, _ error) {
 	n.requests++
 	for h := cmp.Or(height, n.newest); h >= max(1, n.earliest) && len(list) < limit+n.surplus; h-- {
 		list = append(list, message.Winner{
-			Height: h, Round: n.round, Validator: "v0", Key: target(0).Key, Hash: blockHash(h), Time: atMillisecond(h),
+			Height: h, Round: n.round, Validator: "v0", Key: polltest.Target(0).Key, Hash: polltest.BlockHash(h), Time: atMillisecond(h),
 		})
 	}
 
@@ -92,7 +88,7 @@ func (n *chainNode) Events(_ context.Context, q message.EventQuery) (page messag
 }
 
 type chainTransport struct {
-	poll.Transport
+	inspect.Transport
 	node *chainNode
 }
 
@@ -103,9 +99,9 @@ func (t chainTransport) Query(ctx context.Context, _ *poll.Node, requests func(c
 // readBlocks polls a network at a height, a minute after its start, and then reads the blocks of n.
 func readBlocks(n *chainNode, confirmed, from uint64) []nettest.Block {
 	s := newScript(confirmed)
-	s.pollAfter(time.Minute)
+	s.PollAfter(time.Minute)
 
-	return s.poller.Ledger(context.Background(), chainTransport{node: n}, nettest.LedgerOrders{Blocks: from}).Blocks
+	return s.inspector.Ledger(context.Background(), chainTransport{node: n}, s.Poller.View(), nettest.LedgerOrders{Blocks: from}).Blocks
 }
 
 func TestBlockRange(t *testing.T) {
@@ -148,7 +144,7 @@ func TestBlockRange(t *testing.T) {
 
 func TestMissedLeavesOutGuestsAndTheWinner(t *testing.T) {
 	slot := func(i int) message.Slot {
-		return message.Slot{Key: target(i).Key, Proposer: target(i).Key, Name: target(i).Name}
+		return message.Slot{Key: polltest.Target(i).Key, Proposer: polltest.Target(i).Key, Name: polltest.Target(i).Name}
 	}
 	guest := slot(2)
 	guest.Key = types.PublicKey{99}
@@ -184,11 +180,12 @@ func TestBlockTimes(t *testing.T) {
 func TestBlockHasTheEarliestCommitTimeOfAnyNode(t *testing.T) {
 	s := newScript(1)
 	for name, ms := range map[string]uint64{"v0": 30, "v1": 50, "v2": 20, "v3": 0} { // v3 got the block by block sync
-		s.nodes[name].alterBlock = func(w *message.Winner) { w.CommitTime = atMillisecond(ms) }
+		s.Nodes[name].AlterBlock = func(w *message.Winner) { w.CommitTime = atMillisecond(ms) }
 	}
-	s.pollAfter(time.Minute)
+	s.PollAfter(time.Minute)
 
-	blocks := s.poller.Ledger(t.Context(), chainTransport{node: &chainNode{newest: 1}}, nettest.LedgerOrders{Blocks: 1}).Blocks
+	transport := chainTransport{node: &chainNode{newest: 1}}
+	blocks := s.inspector.Ledger(t.Context(), transport, s.Poller.View(), nettest.LedgerOrders{Blocks: 1}).Blocks
 	if len(blocks) != 1 || blocks[0].Time.UnixMilli() != 20 {
 		t.Errorf("got %+v, want a block at 20 ms", blocks)
 	}

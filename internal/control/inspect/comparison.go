@@ -1,4 +1,4 @@
-package poll
+package inspect
 
 import (
 	"context"
@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -22,12 +23,6 @@ const (
 	oldSubjectPeriod = 3
 )
 
-// Caller is a Client that sends any request. Only the responses of those are compared: simulated nodes all run the
-// same code.
-type Caller interface {
-	Do(ctx context.Context, op message.Op, args, into any) error
-}
-
 // comparison sends the same requests to several nodes, and finds responses that contradict each other.
 type comparison struct {
 	first, newest subject // zero: none yet
@@ -38,13 +33,13 @@ type comparison struct {
 
 // response is that of one node to a query.
 type response struct {
-	node   *Node
+	node   *poll.Node
 	height uint64 // that it describes
 	value  any    // decoded JSON, or a text that stands for it
 }
 
 // run returns the number of responses that match another one, and describes a difference; empty: there is none.
-func (m *comparison) run(ctx context.Context, t Transport, p *Poller) (matches int, difference string) {
+func (m *comparison) run(ctx context.Context, t Transport, last poll.View) (matches int, difference string) {
 	if m.contradiction != "" {
 		return 0, m.contradiction
 	}
@@ -56,17 +51,17 @@ func (m *comparison) run(ctx context.Context, t Transport, p *Poller) (matches i
 	}
 
 	// The other nodes get the time until the next poll for this block.
-	m.newest = findSubject(ctx, t, p.head, m.newest)
+	m.newest = findSubject(ctx, t, last.Head, m.newest)
 	if m.first.record.IsZero() {
 		m.first = m.newest
 	}
 
-	nodes := p.selectNodes(comparedNodes, func(n *Node) bool { return s.isStoredAt(n.Status) })
+	nodes := selectNodes(last, comparedNodes, func(n *poll.Node) bool { return s.isStoredAt(n.Status) })
 	if len(nodes) < 2 {
 		return 0, ""
 	}
 
-	for _, q := range m.selectQueries(s, p.head.Status) {
+	for _, q := range m.selectQueries(s, last.Head.Status) {
 		n, text := compareResponses(collect(ctx, t, nodes, q))
 		if matches += n; text != "" {
 			args, _ := json.Marshal(q.args) // has only numbers and texts
@@ -102,9 +97,9 @@ func (m *comparison) selectQueries(s subject, network *message.Status) (selected
 	return selected
 }
 
-func collect(ctx context.Context, t Transport, nodes []*Node, q query) (responses []response) {
+func collect(ctx context.Context, t Transport, nodes []*poll.Node, q query) (responses []response) {
 	for _, n := range nodes {
-		t.Query(ctx, n, func(ctx context.Context, c Client) {
+		t.Query(ctx, n, func(ctx context.Context, c poll.Client) {
 			if r, ok := q.send(ctx, c); ok {
 				r.node = n
 				responses = append(responses, r)

@@ -1,4 +1,4 @@
-package poll_test
+package inspect_test
 
 import (
 	"context"
@@ -6,8 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/posnet/posnet/internal/control/poll"
+	"github.com/posnet/posnet/internal/control/inspect"
 	"github.com/posnet/posnet/internal/nettest"
+	"github.com/posnet/posnet/internal/testkits/polltest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -51,7 +52,7 @@ const (
 // probedNetwork has a node and its peer, which share a small model of the ledger. Each poll is followed by a block.
 type probedNetwork struct {
 	*script
-	transport  poll.Transport
+	transport  inspect.Transport
 	order      nettest.ProbeOrder
 	node, peer *probedNode
 
@@ -68,7 +69,7 @@ func newProbedNetwork(d defect) *probedNetwork {
 		records: map[types.Hash]message.Record{}, accounts: map[types.Account]message.Balance{},
 	}
 	p.transport = p.script
-	p.targets = p.targets[:2]
+	p.Targets = p.Targets[:2]
 	p.order = nettest.ProbeOrder{Node: "v0", Time: types.TimeOf(time.Unix(1_000_000, 0))}
 
 	p.node = p.addNode("v0", d)
@@ -78,25 +79,26 @@ func newProbedNetwork(d defect) *probedNetwork {
 }
 
 func (p *probedNetwork) addNode(name string, d defect) *probedNode {
-	n := &probedNode{scriptedNode: p.nodes[name], network: p, defect: d, known: map[types.Hash]bool{}}
-	n.status.ProtocolVersion = 1
-	n.status.Params.FaucetMax = faucetMax
-	n.status.Params.MaxDataBytes = maxDataBytes
-	n.alterBlock = func(w *message.Winner) {
+	n := &probedNode{Node: p.Nodes[name], network: p, defect: d, known: map[types.Hash]bool{}}
+	n.Report.ProtocolVersion = 1
+	n.Report.Params.FaucetMax = faucetMax
+	n.Report.Params.MaxDataBytes = maxDataBytes
+	n.AlterBlock = func(w *message.Winner) {
 		w.Validator = p.blocks[w.Height].Validator
 		w.Records = p.blocks[w.Height].Records
 		w.Time = message.Timestamp(time.Duration(1000+w.Height) * p.interval)
 	}
 
-	p.clients[name] = n
+	p.Clients[name] = n
 	return n
 }
 
 // poll continues the probe, and makes no block.
 func (p *probedNetwork) poll() nettest.ProbeResult {
-	p.pollAfter(time.Second)
+	p.PollAfter(time.Second)
 
-	return p.poller.Ledger(context.Background(), p.transport, nettest.LedgerOrders{Blocks: noNewBlocks, Probe: p.order}).Probe
+	orders := nettest.LedgerOrders{Blocks: noNewBlocks, Probe: p.order}
+	return p.inspector.Ledger(context.Background(), p.transport, p.Poller.View(), orders).Probe
 }
 
 // probe continues it until it has a verdict, or for some polls.
@@ -113,8 +115,8 @@ func (p *probedNetwork) probe(polls int) (r nettest.ProbeResult) {
 
 // commitBlock executes the records whose turn it is.
 func (p *probedNetwork) commitBlock() {
-	p.changeAll(func(n *scriptedNode) { n.status.Height++ })
-	height := p.node.status.Height
+	p.ChangeAll(func(n *polltest.Node) { n.Report.Height++ })
+	height := p.node.Report.Height
 	block := message.Winner{Validator: "v0"}
 
 	for {
@@ -176,7 +178,7 @@ func (p *probedNetwork) violation(r *types.Record) defect {
 		return ""
 	case len(r.Data) > maxDataBytes:
 		return noDataLimit
-	case !isSignedFor(networkID):
+	case !isSignedFor(polltest.NetworkID):
 		if isSignedFor(types.Hash{}) {
 			return anyNetwork
 		}
@@ -191,7 +193,7 @@ func (p *probedNetwork) violation(r *types.Record) defect {
 }
 
 type probedNode struct {
-	*scriptedNode
+	*polltest.Node
 	network *probedNetwork
 	defect  defect
 	known   map[types.Hash]bool

@@ -1,10 +1,11 @@
-package poll
+package inspect
 
 import (
 	"context"
 	"fmt"
 	"slices"
 
+	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/internal/nettest"
 	"github.com/posnet/posnet/node/rpc/message"
 )
@@ -19,7 +20,7 @@ const (
 
 // readEvents adds the events to consecutive blocks, as far as a node has them. It is no error if the node lacks
 // them, for example because it has just pruned the blocks.
-func readEvents(ctx context.Context, c Client, blocks []nettest.Block, validators int) error {
+func readEvents(ctx context.Context, c poll.Client, blocks []nettest.Block, validators int) error {
 	q := message.EventQuery{
 		From: blocks[0].Height, To: blocks[len(blocks)-1].Height, Newest: true,
 		Limit: max(1, maxPageEntries/(1+validators)), // each event can change all weights

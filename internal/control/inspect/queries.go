@@ -1,4 +1,4 @@
-package poll
+package inspect
 
 import (
 	"context"
@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -30,7 +31,7 @@ func (s subject) isStoredAt(node *message.Status) bool {
 type arguments = map[string]any
 
 // findSubject returns the newest block with records that a node has reported, or else the previous subject.
-func findSubject(ctx context.Context, t Transport, head *Node, previous subject) subject {
+func findSubject(ctx context.Context, t Transport, head *poll.Node, previous subject) subject {
 	i := slices.IndexFunc(head.Winners, func(w message.Winner) bool { return w.Records > 0 })
 	switch {
 	case i < 0 && (previous.record.IsZero() || !previous.isStoredAt(head.Status)):
@@ -42,7 +43,7 @@ func findSubject(ctx context.Context, t Transport, head *Node, previous subject)
 	s := subject{height: head.Winners[i].Height, records: head.Winners[i].Records}
 
 	var block message.Block
-	t.Query(ctx, head, func(ctx context.Context, c Client) {
+	t.Query(ctx, head, func(ctx context.Context, c poll.Client) {
 		if caller, ok := c.(Caller); ok { // after an error, the subject has no record
 			_ = caller.Do(ctx, message.OpBlock, arguments{"height": s.height, "limit": maxComparedItems}, &block)
 		}
@@ -124,7 +125,7 @@ func accountQueries(account types.Account, network *message.Status) []query {
 }
 
 // send returns false if a node has no response that can be compared, for example because it is overloaded.
-func (q query) send(ctx context.Context, c Client) (r response, ok bool) {
+func (q query) send(ctx context.Context, c poll.Client) (r response, ok bool) {
 	caller, ok := c.(Caller)
 	if !ok {
 		return response{}, false

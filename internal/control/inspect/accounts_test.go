@@ -1,4 +1,4 @@
-package poll_test
+package inspect_test
 
 import (
 	"context"
@@ -7,6 +7,7 @@ import (
 
 	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/internal/nettest"
+	"github.com/posnet/posnet/internal/testkits/polltest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -18,7 +19,7 @@ var idle, payer, payee = account(1), account(2), account(3)
 
 // stateNode reports the state of its newest block.
 type stateNode struct {
-	*scriptedNode
+	*polltest.Node
 	height uint64
 	growth uint64 // blocks between two reads
 	reads  int
@@ -68,15 +69,15 @@ func (n indexedNode) Do(_ context.Context, _ message.Op, _, into any) error {
 }
 
 // withHead returns a network at height 5 whose head responds to queries as a client does.
-func withHead(client func(*scriptedNode) poll.Client) *script {
+func withHead(client func(*polltest.Node) poll.Client) *script {
 	s := newScript(5)
-	s.clients["v1"] = client(s.nodes["v1"]) // the first with which more than a third of the stake has the height
+	s.Clients["v1"] = client(s.Nodes["v1"]) // the first with which more than a third of the stake has the height
 
 	return s
 }
 
-func (n *stateNode) extend(base *scriptedNode) poll.Client {
-	n.scriptedNode = base
+func (n *stateNode) extend(base *polltest.Node) poll.Client {
+	n.Node = base
 	return n
 }
 
@@ -120,7 +121,7 @@ func TestDelegationsAreReadOnlyWithStaking(t *testing.T) {
 		t.Errorf("without staking: got %+v", l)
 	}
 
-	s.changeAll(enableStaking)
+	s.ChangeAll(polltest.EnableStaking)
 	if l := s.ledger(orders); len(l.Accounts["a"].Delegations) != 1 || l.Staking != nil {
 		t.Errorf("with staking: got %+v, want a delegation and no pools", l)
 	}
@@ -150,8 +151,8 @@ func TestLastRecordOfAnAccount(t *testing.T) {
 		"no record":        {indexedNode{}, false},
 		"an error":         {indexedNode{history: at(4), historyErr: io.EOF}, false},
 	} {
-		s := withHead(func(base *scriptedNode) poll.Client {
-			tt.node.stateNode = &stateNode{scriptedNode: base, height: 5}
+		s := withHead(func(base *polltest.Node) poll.Client {
+			tt.node.stateNode = &stateNode{Node: base, height: 5}
 			return tt.node
 		})
 

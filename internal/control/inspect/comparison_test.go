@@ -1,4 +1,4 @@
-package poll
+package inspect
 
 import (
 	"encoding/json"
@@ -6,11 +6,13 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/control/poll"
 )
 
 func parseResponses(texts ...string) (responses []response) {
 	for i, text := range texts {
-		r := response{node: newNode(Target{Name: string(rune('a' + i))})}
+		r := response{node: &poll.Node{}}
+		r.node.Name = string(rune('a' + i))
 		r.height, _ = readHead([]byte(text))
 		if json.Unmarshal([]byte(text), &r.value) == nil {
 			deleteField(r.value, "list.local")

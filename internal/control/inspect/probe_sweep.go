@@ -1,4 +1,4 @@
-package poll
+package inspect
 
 import (
 	"cmp"
@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -18,14 +19,14 @@ const maxWaitedInterval = 500 * time.Millisecond
 type sweeper struct {
 	ctx        context.Context // of the whole poll, because a sweep takes longer than the requests of other rules
 	transport  Transport
-	node, peer *Node
+	node, peer *poll.Node
 	busy       types.Account // one of the load; zero: none is known
 }
 
 // canCompare reports whether the nodes should give the same responses. They must have executed all blocks.
 func (s sweeper) canCompare() bool {
 	_, canConnect := s.transport.(Connector)
-	isComparable := func(n *Node) bool { return n.Status.FirstExecutedHeight() <= 1 }
+	isComparable := func(n *poll.Node) bool { return n.Status.FirstExecutedHeight() <= 1 }
 
 	return canConnect && isComparable(s.node) && isComparable(s.peer)
 }

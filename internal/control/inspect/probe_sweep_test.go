@@ -1,4 +1,4 @@
-package poll_test
+package inspect_test
 
 import (
 	"context"
@@ -8,7 +8,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/control/inspect"
 	"github.com/posnet/posnet/internal/control/poll"
+	"github.com/posnet/posnet/internal/testkits/polltest"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -26,14 +28,14 @@ type sweptNetwork struct {
 func newSweptNetwork() *sweptNetwork {
 	n := &sweptNetwork{probedNetwork: newProbedNetwork(""), results: map[message.Op]string{}}
 	n.transport = n
-	n.changeAll(func(n *scriptedNode) {
-		n.status.EarliestHeight = 1
+	n.ChangeAll(func(n *polltest.Node) {
+		n.Report.EarliestHeight = 1
 	})
 
 	return n
 }
 
-func (n *sweptNetwork) Connect(_ context.Context, to *poll.Node, use func(poll.Socket)) {
+func (n *sweptNetwork) Connect(_ context.Context, to *poll.Node, use func(inspect.Socket)) {
 	if to.Name != n.refusing {
 		use(&sweptSocket{network: n, isOfNode: to.Name == n.order.Node})
 	}
@@ -98,7 +100,7 @@ func TestProbeComparesTheNodeWithItsPeer(t *testing.T) {
 
 		"a field that another release lacks": {change: func(n *sweptNetwork) {
 			n.results[message.OpPool] = `{}`
-			n.node.status.Version = "older"
+			n.node.Report.Version = "older"
 		}},
 	} {
 		n := newSweptNetwork()
@@ -117,9 +119,9 @@ func TestProbeComparesTheNodeWithItsPeer(t *testing.T) {
 
 func TestProbeComparesOnlyNodesWithAllBlocks(t *testing.T) {
 	for name, change := range map[string]func(*sweptNetwork){
-		"the node has pruned": func(n *sweptNetwork) { n.node.status.EarliestHeight = 2 },
-		"the peer has pruned": func(n *sweptNetwork) { n.peer.status.EarliestHeight = 2 },
-		"it has backfilled":   func(n *sweptNetwork) { n.node.status.Backfill = &message.Backfill{ExecutedFrom: 2} },
+		"the node has pruned": func(n *sweptNetwork) { n.node.Report.EarliestHeight = 2 },
+		"the peer has pruned": func(n *sweptNetwork) { n.peer.Report.EarliestHeight = 2 },
+		"it has backfilled":   func(n *sweptNetwork) { n.node.Report.Backfill = &message.Backfill{ExecutedFrom: 2} },
 		"no sockets":          func(n *sweptNetwork) { n.transport = n.script },
 	} {
 		n := newSweptNetwork()
@@ -136,8 +138,8 @@ func TestEachPollOfASweepIsProgress(t *testing.T) {
 
 	for range pollsPerSweptProbe {
 		got := n.probe(1)
-		if !got.ProgressTime.Equal(n.now) {
-			t.Fatalf("got %+v at %v", got, n.now)
+		if !got.ProgressTime.Equal(n.Now) {
+			t.Fatalf("got %+v at %v", got, n.Now)
 		}
 
 		if got.Rule == "" {

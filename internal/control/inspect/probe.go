@@ -1,4 +1,4 @@
-package poll
+package inspect
 
 import (
 	"cmp"
@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/internal/nettest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -31,7 +32,7 @@ type probe struct {
 type trial struct {
 	*probe
 	ctx        context.Context
-	node, peer Client
+	node, peer poll.Client
 	hasStake   bool
 
 	sweeps sweeper
@@ -41,37 +42,37 @@ type trial struct {
 var errAccepted = errors.New("it has accepted")
 
 // runProbe continues the probe of an order.
-func (p *Poller) runProbe(ctx context.Context, t Transport, order nettest.ProbeOrder) nettest.ProbeResult {
+func (in *Inspector) runProbe(ctx context.Context, t Transport, last poll.View, order nettest.ProbeOrder) nettest.ProbeResult {
 	result := nettest.ProbeResult{Order: order, Rule: "take part in the probe", Evidence: "it or its peer does not respond"}
 
-	node := slices.IndexFunc(p.nodes, func(n *Node) bool { return n.Status != nil && n.Name == order.Node })
-	peer := slices.IndexFunc(p.nodes, func(n *Node) bool { return n.Status != nil && n.Name != order.Node })
-	if p.probe != nil && p.probe.order == order {
-		result.ProgressTime = p.probe.progressTime
+	node := slices.IndexFunc(last.Nodes, func(n *poll.Node) bool { return n.Status != nil && n.Name == order.Node })
+	peer := slices.IndexFunc(last.Nodes, func(n *poll.Node) bool { return n.Status != nil && n.Name != order.Node })
+	if in.probe != nil && in.probe.order == order {
+		result.ProgressTime = in.probe.progressTime
 	}
 	if node < 0 || peer < 0 {
 		result.IsPeerFault = node >= 0
 		return result
 	}
 
-	if p.probe == nil || p.probe.order != order {
-		key := types.NewPrivateKey(types.SumHash(fmt.Append(nil, p.network.ID, p.polledAt.UnixNano())))
-		p.probe = &probe{order: order, network: *p.nodes[peer].Status, key: key, first: p.probe.firstOf(order.Node)}
-		p.probe.progressTime = p.polledAt
+	if in.probe == nil || in.probe.order != order {
+		key := types.NewPrivateKey(types.SumHash(fmt.Append(nil, last.NetworkID, last.Time.UnixNano())))
+		in.probe = &probe{order: order, network: *last.Nodes[peer].Status, key: key, first: in.probe.firstOf(order.Node)}
+		in.probe.progressTime = last.Time
 	}
-	before := p.probe.progress()
-	sweeps := sweeper{ctx: ctx, transport: t, node: p.nodes[node], peer: p.nodes[peer], busy: p.comparison.first.account}
+	before := in.probe.progress()
+	sweeps := sweeper{ctx: ctx, transport: t, node: last.Nodes[node], peer: last.Nodes[peer], busy: in.comparison.first.account}
 
-	t.Query(ctx, p.nodes[node], func(ctx context.Context, nodeClient Client) {
-		t.Query(ctx, p.nodes[peer], func(ctx context.Context, peerClient Client) {
-			result = trial{p.probe, ctx, nodeClient, peerClient, p.nodes[node].Stake > 0, sweeps}.run()
+	t.Query(ctx, last.Nodes[node], func(ctx context.Context, nodeClient poll.Client) {
+		t.Query(ctx, last.Nodes[peer], func(ctx context.Context, peerClient poll.Client) {
+			result = trial{in.probe, ctx, nodeClient, peerClient, last.Nodes[node].Stake > 0, sweeps}.run()
 		})
 	})
 
-	if p.probe.progress() != before {
-		p.probe.progressTime = p.polledAt
+	if in.probe.progress() != before {
+		in.probe.progressTime = last.Time
 	}
-	result.ProgressTime = p.probe.progressTime
+	result.ProgressTime = in.probe.progressTime
 
 	return result
 }
@@ -109,7 +110,7 @@ func (t trial) run() nettest.ProbeResult {
 }
 
 // submit sends a valid record.
-func (t trial) submit(to Client, r *types.Record) error {
+func (t trial) submit(to poll.Client, r *types.Record) error {
 	if refusal := to.SubmitRecord(t.ctx, r); refusal != "" {
 		return fmt.Errorf("record %s was rejected: %s", r.ID().Short(), refusal)
 	}
@@ -163,7 +164,7 @@ func (t trial) expectDrop(r *types.Record) error {
 }
 
 // expectGossip takes a record with a nonce gap, so that no block can carry it from one node to the other.
-func (t trial) expectGossip(from, to Client, r *types.Record) error {
+func (t trial) expectGossip(from, to poll.Client, r *types.Record) error {
 	if err := t.submit(from, r); err != nil {
 		return err
 	}
@@ -193,7 +194,7 @@ func (t trial) expectPendingNonce(r *types.Record, want uint64) error {
 
 // expectCommit sends a record to the node, after which both nodes must report a state of the probe's account.
 func (t trial) expectCommit(r *types.Record, balance, nonce uint64) error {
-	for _, c := range []Client{t.peer, t.node} {
+	for _, c := range []poll.Client{t.peer, t.node} {
 		have, err := c.Balance(t.ctx, t.account())
 		if err == nil && (have.Balance != balance || have.Nonce != nonce) {
 			err = fmt.Errorf("after record %s, its account has balance %d and nonce %d instead of %d and %d",

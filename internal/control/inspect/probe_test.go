@@ -1,4 +1,4 @@
-package poll_test
+package inspect_test
 
 import (
 	"io"
@@ -19,22 +19,22 @@ func TestCorrectNodePassesTheProbe(t *testing.T) {
 	for name, change := range map[string]func(*probedNetwork){
 		"a validator":                      func(*probedNetwork) {},
 		"one that refuses an overdraft":    func(p *probedNetwork) { p.node.defect = refusesOverdraft },
-		"a client that cannot send a list": func(p *probedNetwork) { p.clients["v0"] = struct{ poll.Client }{p.node} },
+		"a client that cannot send a list": func(p *probedNetwork) { p.Clients["v0"] = struct{ poll.Client }{p.node} },
 
 		"a full node, which never proposes": func(p *probedNetwork) {
 			p.node.defect = neverProposes
-			p.targets[0].Stake = 0
+			p.Targets[0].Stake = 0
 		},
 		"protocol version 0, which allows any time": func(p *probedNetwork) {
 			p.node.defect = noTimeLimit
-			p.peer.status.ProtocolVersion = 0
+			p.peer.Report.ProtocolVersion = 0
 		},
 	} {
 		p := newProbedNetwork("")
 		change(p)
 
-		if got := p.probe(pollsPerProbe); got != (nettest.ProbeResult{Order: p.order, ProgressTime: p.now}) {
-			t.Errorf("%s: got %+v at %v", name, got, p.now)
+		if got := p.probe(pollsPerProbe); got != (nettest.ProbeResult{Order: p.order, ProgressTime: p.Now}) {
+			t.Errorf("%s: got %+v at %v", name, got, p.Now)
 		}
 	}
 }
@@ -83,7 +83,7 @@ func TestProbeNeedsTheNodeAndAPeer(t *testing.T) {
 	for down, isPeerFault := range map[string]bool{"v0": false, "v1": true} {
 		p := newProbedNetwork("")
 		began := p.poll().ProgressTime
-		p.nodes[down].err = io.EOF
+		p.Nodes[down].Err = io.EOF
 
 		got := p.poll()
 		if got.Rule != "take part in the probe" || got.IsPeerFault != isPeerFault || got.IsBroken || !got.ProgressTime.Equal(began) {
@@ -109,7 +109,7 @@ func TestAnyNodeCanBeProbed(t *testing.T) {
 
 func TestProgressTimeAdvancesOnlyWithTheRules(t *testing.T) {
 	p := newProbedNetwork("")
-	began := p.now.Add(time.Second)
+	began := p.Now.Add(time.Second)
 
 	for range 2 {
 		if got := p.poll(); got.Rule != "accept a mint" || !got.ProgressTime.Equal(began) {
@@ -118,8 +118,8 @@ func TestProgressTimeAdvancesOnlyWithTheRules(t *testing.T) {
 	}
 
 	p.commitBlock()
-	if got := p.poll(); !got.ProgressTime.Equal(p.now) {
-		t.Errorf("after a block: got %+v, want progress at %v", got, p.now)
+	if got := p.poll(); !got.ProgressTime.Equal(p.Now) {
+		t.Errorf("after a block: got %+v, want progress at %v", got, p.Now)
 	}
 }
 
@@ -158,7 +158,7 @@ func TestNodeMustRememberItsFirstProbe(t *testing.T) {
 		"it was of another node": {pollsPerProbe, func(p *probedNetwork) {
 			loseAccounts(p)
 			p.order.Node = "v1"
-			p.targets[1].Stake = 0
+			p.Targets[1].Stake = 0
 		}, ""},
 	} {
 		p := newProbedNetwork("")

@@ -1,4 +1,4 @@
-package poll_test
+package inspect_test
 
 import (
 	"context"
@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/internal/nettest"
+	"github.com/posnet/posnet/internal/testkits/polltest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -19,7 +20,7 @@ type object = map[string]any
 
 // comparedNode responds to each operation with its result, or else with an empty object.
 type comparedNode struct {
-	*scriptedNode
+	*polltest.Node
 	results map[message.Op]any // an error is returned as such
 	asked   []string           // operations with their arguments as JSON, in the last poll
 }
@@ -61,15 +62,15 @@ func blockOf(r *types.Record) object { return object{"items": []message.Item{{Re
 
 func newComparedNetwork(size int) *comparedNetwork {
 	c := &comparedNetwork{script: newScript(20), records: map[uint64]uint32{15: 1}}
-	c.grow(size, 20)
-	c.targets = c.targets[:size]
+	c.Grow(size, 20)
+	c.Targets = c.Targets[:size]
 
-	for _, t := range c.targets {
-		n := &comparedNode{scriptedNode: c.nodes[t.Name], results: map[message.Op]any{message.OpBlock: blockOf(transfer)}}
-		n.alterBlock = func(w *message.Winner) { w.Records = c.records[w.Height] }
-		enableStaking(n.scriptedNode)
+	for _, t := range c.Targets {
+		n := &comparedNode{Node: c.Nodes[t.Name], results: map[message.Op]any{message.OpBlock: blockOf(transfer)}}
+		n.AlterBlock = func(w *message.Winner) { w.Records = c.records[w.Height] }
+		polltest.EnableStaking(n.Node)
 
-		c.clients[t.Name] = n
+		c.Clients[t.Name] = n
 		c.all = append(c.all, n)
 	}
 
@@ -114,7 +115,7 @@ func TestQueriesTakeTurns(t *testing.T) {
 		describeRequest(message.OpBalance, object{"account": payer}),
 		describeRequest(message.OpHistory, object{"account": payer, "limit": 1}),
 		describeRequest(message.OpStaking, object{}),
-		describeRequest(message.OpDelegations, object{"account": target(1).Key}),
+		describeRequest(message.OpDelegations, object{"account": polltest.Target(1).Key}),
 	}
 	slices.Sort(want)
 
@@ -202,7 +203,7 @@ func TestSubjectFollowsTheChain(t *testing.T) {
 		if step.hasRecord {
 			c.records[step.height] = 1
 		}
-		c.changeAll(func(n *scriptedNode) { n.status.Height, n.status.EarliestHeight = step.height, step.earliest })
+		c.ChangeAll(func(n *polltest.Node) { n.Report.Height, n.Report.EarliestHeight = step.height, step.earliest })
 
 		c.compare(nil)
 		if c.subjectHeight() != step.want {
@@ -225,7 +226,7 @@ func TestNodesThatAreCompared(t *testing.T) {
 		"not one that lacks it":  {4, 14, 3},
 	} {
 		c := newComparedNetwork(tt.size)
-		c.all[tt.size-1].status.Height = tt.height
+		c.all[tt.size-1].Report.Height = tt.height
 		c.compare(nil)
 
 		matches := c.compare(nil).Matches
@@ -309,7 +310,7 @@ func (n prunedNode) Status(context.Context) (message.Status, error) {
 func TestRecordOfABlockThatWasJustPrunedMayBeMissing(t *testing.T) {
 	c := newComparedNetwork(4)
 	c.all[2].results[message.OpRecord] = message.Errorf(message.StatusNotFound, "unknown")
-	c.clients["v2"] = prunedNode{c.all[2]}
+	c.Clients["v2"] = prunedNode{c.all[2]}
 
 	if _, got := c.compareAll(); got != "" {
 		t.Errorf("got %q", got)
@@ -341,16 +342,16 @@ func TestFirstContradictionStaysUntilTheTestEnds(t *testing.T) {
 
 // proofBy returns a proof whose certificate has the precommits of some of four equal validators.
 func proofBy(signers ...int) message.Proof {
-	header := types.Header{Network: networkID, Height: 15}
+	header := types.Header{Network: polltest.NetworkID, Height: 15}
 	proof := message.Proof{Header: message.NewHeader(&header), Certificate: &types.Certificate{Height: 15, Block: header.Hash()}}
 
-	for i := range scriptSize {
+	for i := range polltest.Size {
 		key := types.NewPrivateKey(types.Hash{byte(i + 1)})
-		v := types.Validator{Name: target(i).Name, Key: key.Public(), VRFKey: key.Public(), Stake: 1}
+		v := types.Validator{Name: polltest.Target(i).Name, Key: key.Public(), VRFKey: key.Public(), Stake: 1}
 		proof.Validators = append(proof.Validators, v)
 
 		if slices.Contains(signers, i) {
-			signature := key.Sign(types.VoteSignBytes(networkID, types.Precommit, 15, 0, header.Hash()))
+			signature := key.Sign(types.VoteSignBytes(polltest.NetworkID, types.Precommit, 15, 0, header.Hash()))
 			proof.Certificate.Signatures = append(proof.Certificate.Signatures,
 				types.CertificateSignature{Validator: key.Public(), Signature: signature})
 		}

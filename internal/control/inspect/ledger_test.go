@@ -1,4 +1,4 @@
-package poll_test
+package inspect_test
 
 import (
 	"context"
@@ -9,13 +9,14 @@ import (
 
 	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/internal/nettest"
+	"github.com/posnet/posnet/internal/testkits/polltest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
 // recordNode gives the same responses about all records.
 type recordNode struct {
-	*scriptedNode
+	*polltest.Node
 	known   message.Record
 	err     error
 	refusal string
@@ -43,11 +44,11 @@ func TestRecordIsSubmittedUntilItsStateIsFinal(t *testing.T) {
 		"dropped":         {recordNode{known: message.Record{State: message.Dropped, Reason: "overdraft"}}, message.Dropped, "overdraft"},
 		"refused":         {recordNode{refusal: "forged"}, message.Dropped, "forged"},
 	} {
-		s := withHead(func(base *scriptedNode) poll.Client {
-			tt.head.scriptedNode = base
+		s := withHead(func(base *polltest.Node) poll.Client {
+			tt.head.Node = base
 			return tt.head
 		})
-		s.nodes["v3"].err = io.EOF
+		s.Nodes["v3"].Err = io.EOF
 
 		var want message.RecordStatus
 		receivers := []string{"v0", "v2"} // the other nodes that respond
@@ -64,7 +65,7 @@ func TestRecordIsSubmittedUntilItsStateIsFinal(t *testing.T) {
 
 func TestLedgerIsEmptyIfNoNodeResponds(t *testing.T) {
 	s := newScript(5)
-	s.changeAll(func(n *scriptedNode) { n.err = io.EOF })
+	s.ChangeAll(func(n *polltest.Node) { n.Err = io.EOF })
 
 	if l := s.ledger(nettest.LedgerOrders{Blocks: 1, Staking: true}); !reflect.DeepEqual(l, nettest.Ledger{}) {
 		t.Errorf("got %+v", l)

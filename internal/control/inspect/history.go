@@ -1,4 +1,4 @@
-package poll
+package inspect
 
 import (
 	"cmp"
@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/internal/nettest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -37,12 +38,12 @@ const (
 var errInvalidResponse = errors.New("invalid response")
 
 // readBlocks returns the blocks of the head from a height on, the oldest first.
-func (p *Poller) readBlocks(ctx context.Context, c Client, from uint64) ([]nettest.Block, error) {
-	if b := p.head.Status.Backfill; b != nil {
+func readBlocks(ctx context.Context, c poll.Client, last poll.View, from uint64) ([]nettest.Block, error) {
+	if b := last.Head.Status.Backfill; b != nil {
 		from = max(from, b.ExecutedFrom) // older blocks lack their draws and events
 	}
 
-	winners, err := readWinners(ctx, c, from, p.head.Status.Height)
+	winners, err := readWinners(ctx, c, from, last.Head.Status.Height)
 	if err != nil || len(winners) == 0 {
 		return nil, err
 	}
@@ -66,14 +67,14 @@ func (p *Poller) readBlocks(ctx context.Context, c Client, from uint64) ([]nette
 		blocks = append(blocks, b)
 	}
 	slices.Reverse(blocks)
-	p.setTimes(blocks, winners)
+	setTimes(last, blocks, winners)
 
-	return blocks, readEvents(ctx, c, blocks, len(p.nodes))
+	return blocks, readEvents(ctx, c, blocks, len(last.Nodes))
 }
 
 // readWinners returns consecutive winners from the newest one of a node down to a height, unless they are pruned or
 // too many. confirmed is the height that the node had at the poll.
-func readWinners(ctx context.Context, c Client, from, confirmed uint64) ([]message.Winner, error) {
+func readWinners(ctx context.Context, c poll.Client, from, confirmed uint64) ([]message.Winner, error) {
 	const expectedAhead = 2 // blocks since the poll; more cost another request
 
 	var winners []message.Winner
@@ -130,7 +131,7 @@ func checkWinners(page []message.Winner, upTo uint64, limit int) error {
 }
 
 // readMissed returns the validators that were drawn before the winner of a block, as the fairness audit counts them.
-func readMissed(ctx context.Context, c Client, w message.Winner) ([]string, error) {
+func readMissed(ctx context.Context, c poll.Client, w message.Winner) ([]string, error) {
 	rounds := int(min(w.Round, maxDrawSlots))
 	draw, err := c.Draw(ctx, w.Height, rounds)
 	if err != nil {
@@ -154,7 +155,7 @@ func readMissed(ctx context.Context, c Client, w message.Winner) ([]string, erro
 
 // setTimes gives each block the earliest commit time that a node has reported, so that it does not depend on which
 // node is the head. winners are those of the blocks, newest first.
-func (p *Poller) setTimes(blocks []nettest.Block, winners []message.Winner) {
+func setTimes(last poll.View, blocks []nettest.Block, winners []message.Winner) {
 	earliest := map[types.Hash]message.Timestamp{}
 	add := func(list []message.Winner) {
 		for _, w := range list {
@@ -164,7 +165,7 @@ func (p *Poller) setTimes(blocks []nettest.Block, winners []message.Winner) {
 		}
 	}
 	add(winners)
-	for _, n := range p.nodes {
+	for _, n := range last.Nodes {
 		add(n.Winners)
 	}
 
@@ -177,8 +178,8 @@ func (p *Poller) setTimes(blocks []nettest.Block, winners []message.Winner) {
 			t = previous
 		}
 		// The poll has seen this block, whatever the clocks of the nodes say.
-		if w.Height <= p.head.Status.Height && t.After(p.polledAt) {
-			t = p.polledAt
+		if w.Height <= last.Head.Status.Height && t.After(last.Time) {
+			t = last.Time
 		}
 		blocks[i].Time, previous = t, t
 	}

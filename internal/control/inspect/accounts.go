@@ -1,4 +1,4 @@
-package poll
+package inspect
 
 import (
 	"context"
@@ -7,6 +7,7 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/internal/nettest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -55,7 +56,7 @@ func readAtOneHeight(readings []*reading) (height uint64, ok bool) {
 }
 
 // readState adds the ordered accounts and pools to a ledger: all of one height, or none.
-func (p *Poller) readState(ctx context.Context, c Client, o nettest.LedgerOrders, l *nettest.Ledger) {
+func readState(ctx context.Context, c poll.Client, last poll.View, o nettest.LedgerOrders, l *nettest.Ledger) {
 	var readings []*reading
 	add := func(read func() (any, uint64, error)) { readings = append(readings, &reading{read: read}) }
 
@@ -69,7 +70,7 @@ func (p *Poller) readState(ctx context.Context, c Client, o nettest.LedgerOrders
 			account.Balance = b
 			return [2]uint64{b.Balance, b.Nonce}, b.Head, err
 		})
-		if p.head.Status.Params.Staking.Enabled() {
+		if last.Head.Status.Params.Staking.Enabled() {
 			add(func() (any, uint64, error) {
 				list, err := c.Delegations(ctx, o.Accounts[name])
 				account.Delegations = list.Delegations
@@ -102,7 +103,7 @@ func (p *Poller) readState(ctx context.Context, c Client, o nettest.LedgerOrders
 }
 
 // readLastRecord returns the newest record of an account, unless that is above a height; nil: it is not known.
-func readLastRecord(ctx context.Context, c Client, account types.Account, height uint64) *message.CommittedRecord {
+func readLastRecord(ctx context.Context, c poll.Client, account types.Account, height uint64) *message.CommittedRecord {
 	caller, ok := c.(Caller)
 	if !ok {
 		return nil
