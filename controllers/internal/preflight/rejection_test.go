@@ -10,7 +10,7 @@ import (
 	"github.com/posnet/posnet/internal/control/conditions"
 )
 
-// These are the texts of Kubernetes 1.34. The tests in controllers/reset_admission_test.go get theirs from a real API server.
+// These are the texts of Kubernetes 1.34. The tests in controllers/test/apiserver get theirs from a real API server.
 const (
 	forbidden      = `Error creating: pods "alpha-image-0-x" is forbidden: `
 	noMorePods     = forbidden + "exceeded quota: full, requested: pods=1, used: pods=4, limited: pods=4"
