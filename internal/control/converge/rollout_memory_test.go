@@ -141,7 +141,7 @@ func TestWaitForValidatorsBlocksAfterFifteenMinutes(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := pendingRollout()
-			l.Postpone = func() string { return "waiting for its turn" }
+			l.Postpone = func() (string, bool) { return "waiting for its turn", true }
 
 			// An earlier wait does not count.
 			tt.set(l, true)

@@ -60,9 +60,9 @@ func TestLastRestart(t *testing.T) {
 			takeDown(l.node("a"))
 		}, outcome{release: "a"}},
 		"they are unknown on a laptop": {func(l *loop) { l.Chain, l.policy = nil, converge.Local }, outcome{release: "a"}},
-		"nothing postpones it":         {func(l *loop) { l.Postpone = func() string { return "" } }, outcome{release: "a"}},
+		"nothing postpones it":         {func(l *loop) { l.Postpone = func() (string, bool) { return "unused", false } }, outcome{release: "a"}},
 		"one that is down is not postponed": {func(l *loop) {
-			l.Postpone = func() string { return "waiting for its turn" }
+			l.Postpone = func() (string, bool) { return "waiting for its turn", true }
 			takeDown(l.node("a"))
 		}, outcome{release: "a"}},
 		"a pause blocks nothing": {func(l *loop) { l.node("a").CannotRestart, l.Spec.Paused = "no key", true }, outcome{}},
@@ -79,7 +79,7 @@ func TestPostponedRestartPausesNoChain(t *testing.T) {
 	*l.Spec.Disruption.AllowQuorumLoss = true
 
 	for reason, want := range map[string]string{"": "a", "waiting for its turn": ""} {
-		l.Postpone = func() string { return reason }
+		l.Postpone = func() (string, bool) { return reason, reason != "" }
 		if a := l.step(); a.ChainPausedBy != want || !a.IsRollingOut {
 			t.Errorf("with the reason %q, got %+v", reason, a)
 		}

@@ -69,8 +69,8 @@ type State struct {
 	Submissions stakeplan.Submissions
 	SubmitError string // why records cannot be submitted; empty: they can
 
-	// Postpone returns what else a restart that is due has to wait for; empty or nil: nothing.
-	Postpone func() string
+	// Postpone reports whether a restart that is due has to wait for something else. It is optional.
+	Postpone func() (reason string, mustWait bool)
 }
 
 // PodState is the revision of a validator's pod. On a laptop, the pod is the process.

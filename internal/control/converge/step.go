@@ -269,7 +269,7 @@ func rollOut(m *Memory, moves *moves, check moveCheck, a *Actions) stakeplan.Mai
 	m.quorumTimer.limit(&step, s, isIntervalLong)
 	s.requireAuthority(&step)
 	if step.restart.mayVote() && s.Postpone != nil {
-		if reason := s.Postpone(); reason != "" {
+		if reason, mustWait := s.Postpone(); mustWait {
 			step.wait(reason)
 		}
 	}

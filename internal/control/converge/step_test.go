@@ -99,7 +99,7 @@ func TestPoliciesDiffer(t *testing.T) {
 func TestPostponedRestart(t *testing.T) {
 	s := healthyState(9, 9, 9, 9)
 	outdate(s)
-	s.Postpone = func() string { return "waiting for its turn" }
+	s.Postpone = func() (string, bool) { return "waiting for its turn", true }
 
 	a := converge.Step(*s, &converge.Memory{}, converge.Cluster)
 	if len(a.Release) > 0 || !a.Holds(s.Validators[0]) || !slices.Contains(a.Progress, "waiting for its turn") {
