@@ -28,13 +28,13 @@ type Miner struct {
 }
 
 // Sync starts, renews or ends the request in the annotation of a network, and returns the value of status.mining.
-// It does not wait. The mining also ends with ctx, and soon after the last call.
-func (m *Miner) Sync(ctx context.Context, n *v1alpha1.PosNetwork, nodes mining.Network) *v1alpha1.MiningStatus {
+// It does not wait. The mining also ends with ctx, and soon after the last call. nodes are valid only with canSign.
+func (m *Miner) Sync(ctx context.Context, n *v1alpha1.PosNetwork, nodes mining.Network, canSign bool) *v1alpha1.MiningStatus {
 	text, isRequested := n.Annotations[mining.Annotation]
 	request, err := mining.ParseRequest(text)
 
 	if m.job != nil && m.job.request.ID == request.ID {
-		return m.job.update(request, nodes)
+		return m.job.update(request, nodes, canSign)
 	}
 	m.Cancel(errors.New("the request was withdrawn"))
 
@@ -49,7 +49,7 @@ func (m *Miner) Sync(ctx context.Context, n *v1alpha1.PosNetwork, nodes mining.N
 	case err != nil:
 		finish(&status, err)
 	case status.State != v1alpha1.MiningRunning:
-	case nodes.ID.IsZero():
+	case !canSign:
 		finish(&status, errors.New("the operator lacks the genesis or the authority's key: see the conditions"))
 	case request.NetworkID != nodes.ID.String():
 		finish(&status, fmt.Errorf("the request is for another chain than %s", nodes.ID.Short()))
@@ -100,7 +100,7 @@ func (j *job) start(ctx context.Context) {
 	}()
 }
 
-func (j *job) update(request mining.Request, nodes mining.Network) *v1alpha1.MiningStatus {
+func (j *job) update(request mining.Request, nodes mining.Network, canSign bool) *v1alpha1.MiningStatus {
 	if request != j.request {
 		j.request = request
 		j.expiry.Reset(mining.RequestTTL)
@@ -109,7 +109,7 @@ func (j *job) update(request mining.Request, nodes mining.Network) *v1alpha1.Min
 	j.mu.Lock()
 	defer j.mu.Unlock()
 
-	if !nodes.ID.IsZero() { // the keys may be unreadable for one reconcile
+	if canSign { // the keys may be unreadable for one reconcile
 		j.nodes = nodes
 	}
 	return new(j.status)

@@ -47,7 +47,7 @@ func (f *fixture) sync() *v1alpha1.MiningStatus {
 		n.Annotations = map[string]string{mining.Annotation: f.request.String()}
 	}
 
-	return f.Sync(f.ctx, &n, f.nodes)
+	return f.Sync(f.ctx, &n, f.nodes, !f.nodes.ID.IsZero())
 }
 
 // syncAfter lets virtual time pass before it.
