@@ -22,7 +22,7 @@ from ._bookmark import OnHeight
 from ._errors import NotFoundError, NotYetError, RejectedError
 from ._node import Node, create_node, describe_progress, retry
 from ._origin import Origin
-from ._pages import complete_record, read_events, read_history, recent_height
+from ._pages import read_events, read_history, recent_height
 from ._results import JSON, Block, Delegation, Event, Record, parse_block, parse_delegation, parse_event, parse_record
 from ._submission import OnPending, Submission
 
@@ -271,7 +271,7 @@ class Client:
         if found["state"] == "dropped":
             raise NotFoundError("NotFound", f"this node has dropped record {record_id}: {found['reason']}")
 
-        return complete_record(self.call, found)
+        return parse_record(found)
 
     def history(self, account: Key | str, *, start: SupportsIndex | None = 1, limit: int | None = None) -> list[Record]:
         """Returns the records of an account since the height `start`, the newest first."""

@@ -14,12 +14,6 @@ _RECENT_BLOCKS = 100
 Request = Callable[..., JSON]
 
 
-def complete_record(request: Request, found: JSON) -> Record:
-    """Parses a committed result of the operation record. Before release 0.9.0, it lacks the time of the block."""
-    time = found.get("time") or request("block", height=found["height"], items=False)["timestamp"]
-    return parse_record({**found, "time": time})
-
-
 def read_history(request: Request, account: str, start: int) -> Iterator[Record]:
     """Yields the records of an account, from the newest down to the height start."""
     for page in _read_pages(request, "history", {"account": account}):

@@ -14,9 +14,9 @@ from ._errors import DroppedError, NotFoundError, NotYetError, PosnetError, Reje
 from ._funds import check_funds
 from ._node import describe_progress, retry
 from ._origin import Origin
-from ._pages import complete_record, read_history
+from ._pages import read_history
 from ._records import is_signed_by_sender, record_id, sign
-from ._results import JSON, Record
+from ._results import JSON, Record, parse_record
 from ._senders import lock_sender
 
 # Seconds that a record waits for a lower nonce, which may be on its way from another node.
@@ -99,7 +99,7 @@ class Submission:
             found = self._await_block()
 
         if found["state"] == "committed":
-            return complete_record(self._node.request, found)
+            return parse_record(found)
 
         if found["state"] == "pooled":
             self._drop = None
