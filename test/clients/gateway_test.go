@@ -93,9 +93,8 @@ func (g *gateway) forwardRequest(w http.ResponseWriter, r *http.Request) {
 
 func (g *gateway) forwardWebsocket(w http.ResponseWriter, r *http.Request) {
 	target := g.target.Load()
-	header := http.Header{"User-Agent": {r.UserAgent()}}
 
-	node, _, err := new(websocket.Dialer).Dial("ws://"+*target+"/ws", header)
+	node, _, err := new(websocket.Dialer).Dial("ws://"+*target+"/ws", nil)
 	if err != nil {
 		w.WriteHeader(http.StatusBadGateway)
 		return

@@ -14,16 +14,12 @@ import (
 
 	"github.com/gorilla/websocket"
 
-	"github.com/posnet/posnet/internal/basics/release"
 	"github.com/posnet/posnet/internal/nodeaccess/nodeurl"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
 // handshakeTimeout limits connecting, including the websocket handshake.
 const handshakeTimeout = 10 * time.Second
-
-// userAgent replaces the default of Go, for which a node of the last release omits a field of blocks.
-const userAgent = "posnet/" + release.Version
 
 // Dial opens a websocket. address is "HOST:PORT", or the URL of a node's web page or websocket.
 func Dial(ctx context.Context, address string, d websocket.Dialer) (*websocket.Conn, error) {
@@ -55,7 +51,6 @@ func handshake(ctx context.Context, target url.URL, proxy *url.URL, d websocket.
 	defer cancel()
 
 	header := authorization("Authorization", target.User)
-	header.Set("User-Agent", userAgent)
 	target.User = nil // not allowed in the URL of a websocket
 
 	isTunnel := proxy != nil && proxyPorts[proxy.Scheme] != ""

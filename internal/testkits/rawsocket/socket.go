@@ -3,7 +3,6 @@
 package rawsocket
 
 import (
-	"net/http"
 	"testing"
 	"time"
 
@@ -22,8 +21,7 @@ type Socket struct {
 func Dial(t testing.TB, address string) *Socket {
 	t.Helper()
 	d := websocket.Dialer{HandshakeTimeout: await.Timeout}
-	header := http.Header{"User-Agent": {"rawsocket"}} // nodes adapt blocks to the default of Go
-	ws, response, err := d.Dial("ws://"+address+"/ws", header)
+	ws, response, err := d.Dial("ws://"+address+"/ws", nil)
 	if err != nil {
 		t.Fatalf("connect to %s: %v (%v)", address, err, response)
 	}
