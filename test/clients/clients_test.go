@@ -112,6 +112,7 @@ var situations = []struct {
 
 	{name: "times: records survive a float64", run: timesSurviveFloat},
 	{name: "times: a stored record survives a float64", run: pendingSurvivesStore, except: alwaysWaits},
+	{name: "times: stored records of a release", run: resolveReleasedPayments},
 	{name: "times: resolve with a wrong signature", run: resolveWithWrongSignature},
 	{name: "times: equal mints with late responses", run: equalMintsWithLateResponses},
 
@@ -142,7 +143,7 @@ func TestSituations(t *testing.T) {
 
 			for i, s := range situations {
 				if s.except[name] == "" {
-					t.Run(s.name, func(t *testing.T) { s.run(newFixture(t, adapter, shared, i)) })
+					t.Run(s.name, func(t *testing.T) { s.run(newFixture(t, name, adapter, shared, i)) })
 				}
 			}
 		})

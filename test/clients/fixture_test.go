@@ -39,6 +39,7 @@ func newDesign(t *testing.T, validators int) *topologytest.Design {
 // fixture is one client in one situation.
 type fixture struct {
 	*testing.T
+	client  string // its name
 	adapter adapter
 	network *inprocess.Network // shared with other situations, unless this one has replaced it
 	payer   string             // a dev account that no other situation uses
@@ -46,9 +47,10 @@ type fixture struct {
 }
 
 // newFixture must get another dev account for each situation of a client.
-func newFixture(t *testing.T, a adapter, shared *inprocess.Network, devAccount int) *fixture {
+func newFixture(t *testing.T, name string, a adapter, shared *inprocess.Network, devAccount int) *fixture {
 	return &fixture{
-		T: t, adapter: a, network: shared, payer: fmt.Sprintf("dev%d", devAccount), shop: client.AccountOf(rand.Text()),
+		T: t, client: name, adapter: a, network: shared,
+		payer: fmt.Sprintf("dev%d", devAccount), shop: client.AccountOf(rand.Text()),
 	}
 }
 

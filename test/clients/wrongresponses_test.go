@@ -146,7 +146,7 @@ func TestWrongResponses(t *testing.T) {
 			adapter := start(t)
 			network := inprocess.Start(t, newDesign(t, 1), 0)
 
-			first := newFixture(t, adapter, network, 0)
+			first := newFixture(t, name, adapter, network, 0)
 			first.open(first.address())
 			first.expect(committed, first.transfer(1))
 
@@ -158,7 +158,7 @@ func TestWrongResponses(t *testing.T) {
 				for _, group := range m.wrong {
 					for _, wrong := range group {
 						t.Run(m.kind+"/"+wrong.name, func(t *testing.T) {
-							m.run(&wrongServer{fixture: newFixture(t, adapter, network, 0), client: name, marker: m.marker, wrong: wrong})
+							m.run(&wrongServer{fixture: newFixture(t, name, adapter, network, 0), marker: m.marker, wrong: wrong})
 						})
 					}
 				}
@@ -166,7 +166,7 @@ func TestWrongResponses(t *testing.T) {
 
 			for body, write := range wrongBodies {
 				t.Run("body/"+body, func(t *testing.T) {
-					s := &wrongServer{fixture: newFixture(t, adapter, network, 0), client: name}
+					s := &wrongServer{fixture: newFixture(t, name, adapter, network, 0)}
 					s.expectError(s.call(opening(wrongTimeout, serveBody(t, body == "binary", write)))[0])
 				})
 			}
@@ -180,7 +180,6 @@ const wrongTimeout = 100 * time.Millisecond
 // wrongServer is a gateway that makes the messages with a marker wrong.
 type wrongServer struct {
 	*fixture
-	client string
 	marker string
 	wrong  wrongMessage
 

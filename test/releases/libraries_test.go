@@ -50,7 +50,7 @@ func (u *user) testJavaScript(t *testing.T) {
 }
 
 func (u *user) testShop(t *testing.T) {
-	u.run(t, "node", u.path("examples/shop/dist/check.js"), "0").want(t, "payments booked once each")
+	u.run(t, "node", u.path("examples/shop/src/check.ts"), "0").want(t, "payments booked once each")
 }
 
 func (u *user) testNotary(t *testing.T) {

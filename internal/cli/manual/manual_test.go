@@ -70,10 +70,13 @@ func TestUnknownPages(t *testing.T) {
 
 // Scripts and printed advice name these pages.
 func TestReleasedPagesOpen(t *testing.T) {
-	const pages = `README README.zh-CN alerts api architecture break build cli compose.yaml getting-started glossary hosts install-posnet
-		install lab lab.zh-CN metrics network-tests node operator own-node page performance platforms protocol-staking protocol commands labels
-		node-process objects posnetwork possnapshot postest releases status test-rules reference/commands reset rules snapshots staking
-		teach-staking teach-staking.zh-CN teach teach.zh-CN test-your-app troubleshooting upgrading verify`
+	const pages = `README README.zh-CN accounts agree agree.zh-CN alerts api architecture break build change-rule cli commands
+		compose.yaml deploy-app experiments getting-started glossary go-client hosts install install-posnet javascript-client
+		kubectl-plugin lab lab.zh-CN lab2 lab2.zh-CN labels limits line-console local-networks manifest-files metrics network-tests node
+		node-process nodes-by-hand objects operator overview own-node page performance platforms posnetwork possnapshot postest protocol
+		protocol-staking python-client reference/commands releases repair reset rules snapshots staking status teach teach-staking
+		teach-staking.zh-CN teach.zh-CN test-in-go test-in-javascript test-in-python test-rules test-your-app troubleshooting upgrading
+		verify`
 
 	for _, name := range strings.Fields(pages) {
 		if text, err := printPage(name); err != nil || isSearchResult(text) {

@@ -1,6 +1,7 @@
 package topology_test
 
 import (
+	"errors"
 	"io/fs"
 	"os"
 	"path"
@@ -141,7 +142,10 @@ func namedInput(n *v1alpha1.PosNetwork) topology.Input {
 func checkSameFiles(t *testing.T, n *v1alpha1.PosNetwork, source, sample string) {
 	t.Helper()
 
-	want, err := os.ReadFile(filepath.Join(source, "controllers/topology/testdata", sample+".txt"))
+	want, err := os.ReadFile(filepath.Join(source, "internal/manifest/topology/testdata", sample+".txt"))
+	if errors.Is(err, fs.ErrNotExist) { // up to 0.8.0, the package has another path
+		want, err = os.ReadFile(filepath.Join(source, "controllers/topology/testdata", sample+".txt"))
+	}
 	if err != nil {
 		t.Fatal(err)
 	}

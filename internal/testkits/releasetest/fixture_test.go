@@ -40,8 +40,9 @@ const (
 	checkpointsKind = "checkpoints"
 	backfillKind    = "backfill"
 
-	// Package test/clients tests this one.
+	// Package test/clients tests these.
 	bookmarksKind = "bookmarks"
+	paymentsKind  = "payments"
 
 	// Package controllers tests these.
 	hostsKind = "hosts"
@@ -68,6 +69,7 @@ var firstWithKind = map[string]string{
 	resetKind:       V060,
 	lockKind:        V060,
 	trialKind:       V070,
+	paymentsKind:    V090,
 }
 
 func releasesWithKind(kind string) []Release {

@@ -59,6 +59,10 @@
 // reset, which waits because the trial cannot pull the image "mistyped".
 //
 // From 5505d1ea on, the status in RELEASE-hosts and RELEASE-move has executedFrom for each validator.
+//
+// From 7adb0370 on, the status in RELEASE-move marks dave as moving, and there is one more kind. In RELEASE-payments, the three
+// clients and the posnet command have each written the pending records of a transfer and a mint to payments.json. The clients
+// store the time t as a string. The only block has all eight records.
 package releasetest
 
 // Release is a commit whose stored data must keep opening.
@@ -80,6 +84,7 @@ const (
 	V060   = "1aa9e802" // the last one whose nodes notice only at a tick that time has made their rule true
 	V070   = "cd8aacb8" // the first one whose nodes backfill draws, and whose bookmarks name a block
 	V080   = "5505d1ea" // the last one whose nodes prune by default
+	V090   = "7adb0370" // the first one whose nodes report who can vote, and whose clients store the time of a record as a string
 )
 
 // All returns the releases, the oldest first. The tests of this package list the files that a new row needs.
@@ -95,6 +100,7 @@ func All() []Release {
 		{Commit: V060, Version: "0.6.0", ProtocolVersion: 3},
 		{Commit: V070, Version: "0.7.0", ProtocolVersion: 3},
 		{Commit: V080, Version: "0.8.0", ProtocolVersion: 3},
+		{Commit: V090, Version: "0.9.0", ProtocolVersion: 3},
 	}
 }
 

@@ -22,5 +22,4 @@ node hack/page/pack.mjs 0.0.0 dist
 cd examples/shop
 mkdir -p node_modules/posnet-client
 tar -xzf ../../dist/posnet-client-0.0.0.tgz --strip-components 1 -C node_modules/posnet-client
-"$tools/.bin/esbuild" src/*.ts --outdir=dist --target=node20
 cp "$testdata"/*.js .

@@ -18,8 +18,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/test/await"
-	testkube "github.com/posnet/posnet/test/kubetest"
+	"github.com/posnet/posnet/internal/testkits/await"
+	testkube "github.com/posnet/posnet/internal/testkits/kubetest"
 )
 
 var objectsFile = flag.String("objects", "", "the file that saveObjects writes")

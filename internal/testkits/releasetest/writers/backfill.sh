@@ -55,7 +55,7 @@ run history dev0 -o json >reported/history.json
 call draw "$(jq -c '{height: .records[0].height, limit: 1}' reported/history.json)" >reported/draw.json
 stop
 
-"$posnet" verify .posnet/stored/bob -o json >reported/verify-bob.json
+verify .posnet/stored/bob >reported/verify-bob.json
 jq -e --slurpfile history reported/history.json --slurpfile backfill reported/backfill-bob.json '
   .chains[0] as $bob | [$history[0].records[].height] as [$second, $first]
   | $first < $bob.from and $bob.from <= $second and $second < $backfill[0].executedFrom' reported/verify-bob.json

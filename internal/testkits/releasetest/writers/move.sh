@@ -7,3 +7,4 @@ POSNET_TEST_FULL=1 go test -C "$work/source" -trimpath -vet=off -count=1 ./contr
 
 jq -e '[.[].metadata | select(.deletionTimestamp).name] == ["data-alpha-dave-0"]' objects.json
 jq -e 'any(.[]; .kind == "PosNetwork" and all(.status.validatorStatuses[]; .executedFrom))' objects.json
+jq -e '[.[].status.validatorStatuses[]? | select(.moving).name] == ["dave"]' objects.json
