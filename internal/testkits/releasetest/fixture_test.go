@@ -44,7 +44,7 @@ const (
 	bookmarksKind = "bookmarks"
 	paymentsKind  = "payments"
 
-	// Package controllers tests these.
+	// The tests in controllers/test open these.
 	hostsKind = "hosts"
 	moveKind  = "move"
 	resetKind = "reset"

@@ -1,5 +1,5 @@
-// writers/hosts.sh adds this file to the tests of a release's package controllers.
-package controllers_test
+// writers/hosts.sh adds this file to the tests of a release's package controllers/test/apiserver.
+package apiserver
 
 import (
 	"encoding/json"

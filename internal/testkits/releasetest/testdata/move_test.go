@@ -1,5 +1,5 @@
-// The writers move.sh, lock.sh, reset.sh and trial.sh add this file to the tests of a release's package controllers.
-package controllers_test
+// The writers move.sh, lock.sh, reset.sh and trial.sh add this file to the tests of a release's package controllers/test/apiserver.
+package apiserver
 
 import (
 	"encoding/json"

@@ -1,5 +1,5 @@
-// writers/reset.sh adds this file and move_test.go to the tests of a release's package controllers.
-package controllers_test
+// writers/reset.sh adds this file and move_test.go to the tests of a release's package controllers/test/apiserver.
+package apiserver
 
 import (
 	"net/http"
