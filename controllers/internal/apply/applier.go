@@ -162,6 +162,14 @@ func (a *Applier) CreateOnce(ctx context.Context, n *v1alpha1.PosNetwork, desire
 	return updated, a.recordWrite(ctx, "patch", desired, err)
 }
 
+// TryCreate returns the error with which the API server would refuse a new object of n, and stores nothing. Admission comes
+// before the check of the name, so an existing object of that name is no obstacle.
+func (a *Applier) TryCreate(ctx context.Context, n *v1alpha1.PosNetwork, desired client.Object) error {
+	o := withInherited(n, desired, nil).DeepCopyObject().(client.Object) // the response overwrites it
+
+	return client.IgnoreAlreadyExists(a.client.Create(ctx, o, client.DryRunAll))
+}
+
 // hasSameMetadata compares what CreateOnce changes. A comparison of the data would take most of a reconcile if the
 // genesis is large.
 func hasSameMetadata(a, b client.Object) bool {

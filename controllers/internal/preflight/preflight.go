@@ -28,20 +28,51 @@ type Chain struct {
 // NextChain returns the objects that a reset creates, and the pods of their StatefulSets. prepared is the temporary Secret,
 // which exists together with all keys.
 func NextChain(objects *resources.Objects, prepared *corev1.Secret) Chain {
-	next := Chain{Objects: []resources.Object{prepared}}
-	for _, o := range objects.All() {
-		switch o := o.(type) {
-		case *corev1.Secret, *corev1.ConfigMap, *corev1.PersistentVolumeClaim:
-			next.Objects = append(next.Objects, o)
-		case *appsv1.StatefulSet:
-			next.Objects = append(next.Objects, o)
-			if *o.Spec.Replicas > 0 {
-				next.Pods = append(next.Pods, &corev1.Pod{ObjectMeta: o.Spec.Template.ObjectMeta, Spec: o.Spec.Template.Spec})
-			}
+	next := Chain{Objects: append([]resources.Object{prepared}, chainObjects(objects)...)}
+	for _, v := range objects.Validators {
+		if set := v.StatefulSet.Spec; *set.Replicas > 0 {
+			next.Pods = append(next.Pods, &corev1.Pod{ObjectMeta: set.Template.ObjectMeta, Spec: set.Template.Spec})
 		}
 	}
 
 	return next
+}
+
+// chainObjects returns the objects that a reset deletes and creates again.
+func chainObjects(objects *resources.Objects) (chain []resources.Object) {
+	for _, o := range objects.All() {
+		switch o.(type) {
+		case *corev1.Secret, *corev1.ConfigMap, *corev1.PersistentVolumeClaim, *appsv1.StatefulSet:
+			chain = append(chain, o)
+		}
+	}
+
+	return chain
+}
+
+// DryRuns returns the objects on which the API server must agree before a reset: one of each kind that the reset deletes and
+// creates again. Admission judges each kind separately, and a policy can be younger than the old chain. A LimitRange also
+// judges the size of a volume claim, so there is one of each size.
+func DryRuns(objects *resources.Objects) (samples []resources.Object) {
+	type class struct {
+		kind string
+		size int64
+	}
+
+	tried := map[class]bool{}
+	for _, o := range chainObjects(objects) {
+		c := class{kind: o.GetObjectKind().GroupVersionKind().Kind}
+		if claim, isClaim := o.(*corev1.PersistentVolumeClaim); isClaim {
+			c.size = claim.Spec.Resources.Requests.Storage().Value()
+		}
+
+		if !tried[c] {
+			tried[c] = true
+			samples = append(samples, o)
+		}
+	}
+
+	return samples
 }
 
 // Obstacle returns an issue that says that nothing is deleted yet, and that resolving it deletes the chain.

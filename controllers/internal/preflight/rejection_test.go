@@ -38,7 +38,7 @@ func TestOnlyTwoRefusalsAreExcused(t *testing.T) {
 			isOver, _ := trial.Result()
 			return isOver
 		}
-		if got := (verdicts{proceeds(true), proceeds(false), preflight.CheckClaim(message) == nil}); got != want {
+		if got := (verdicts{proceeds(true), proceeds(false), preflight.CheckRefusal("Secret", message) == nil}); got != want {
 			t.Errorf("%s: got %+v", message, got)
 		}
 
