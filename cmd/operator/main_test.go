@@ -47,6 +47,7 @@ func TestFlagValidation(t *testing.T) {
 
 func TestFlagDefaultsFromEnvironment(t *testing.T) {
 	t.Setenv("POD_NAMESPACE", "posnet-system")
+	t.Setenv("POD_APP_NAME", "ledger")
 	t.Setenv("POSNET_IMAGE", "node:v7")
 	var f flags
 	c := command()
@@ -58,6 +59,9 @@ func TestFlagDefaultsFromEnvironment(t *testing.T) {
 	o, err := f.validate()
 	if err != nil || o.Image != "node:v7" || o.Webhook == nil || o.Webhook.Namespace != "posnet-system" || !o.LeaderElection {
 		t.Errorf("%+v, %v", o, err)
+	}
+	if o.Namespace != "posnet-system" || o.AppName != "ledger" {
+		t.Errorf("the policies admit %q in %q", o.AppName, o.Namespace)
 	}
 	if !strings.HasPrefix(o.MetricsAddress, ":") {
 		t.Errorf("the metrics address is %q", o.MetricsAddress)

@@ -47,6 +47,8 @@ spec:
               value: posnet/posnet:0.10.0
             - name: POD_NAMESPACE
               valueFrom: {fieldRef: {apiVersion: v1, fieldPath: metadata.namespace}}
+            - name: POD_APP_NAME # by which the NetworkPolicies of networks admit this pod
+              valueFrom: {fieldRef: {apiVersion: v1, fieldPath: "metadata.labels['app.kubernetes.io/name']"}}
             - name: POD_SERVICE_ACCOUNT # must be the one that the admission policy limits
               valueFrom: {fieldRef: {apiVersion: v1, fieldPath: spec.serviceAccountName}}
             - name: GOMEMLIMIT

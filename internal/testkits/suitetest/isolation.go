@@ -20,7 +20,7 @@ var suiteVariables = []string{FullVariable, SeedVariable, "POSNET_TEST_LOG", "PO
 // hostVariables are the user's other settings that would change a test.
 var hostVariables = []string{
 	"NO_COLOR",
-	"KUBERNETES_SERVICE_HOST", "POD_NAMESPACE", "POD_SERVICE_ACCOUNT", // posnet behaves differently in a pod
+	"KUBERNETES_SERVICE_HOST", "POD_NAMESPACE", "POD_APP_NAME", "POD_SERVICE_ACCOUNT", // posnet behaves differently in a pod
 	"USE_EXISTING_CLUSTER", // envtest would write to the user's cluster
 }
 

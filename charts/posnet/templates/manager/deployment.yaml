@@ -99,6 +99,8 @@ spec:
               value: {{ include "posnet.image" . }}
             - name: POD_NAMESPACE
               valueFrom: {fieldRef: {apiVersion: v1, fieldPath: metadata.namespace}}
+            - name: POD_APP_NAME # by which the NetworkPolicies of networks admit this pod
+              valueFrom: {fieldRef: {apiVersion: v1, fieldPath: "metadata.labels['app.kubernetes.io/name']"}}
             - name: POD_SERVICE_ACCOUNT # must be the one that the admission policy limits
               valueFrom: {fieldRef: {apiVersion: v1, fieldPath: spec.serviceAccountName}}
             - name: GOMEMLIMIT
