@@ -46,7 +46,7 @@ const (
 	ReasonChainLost      = "ChainLost"    // the nodes have begun the chain again with empty volumes
 
 	// Degraded is true.
-	ReasonVolumeAtRisk           = "VolumeAtRisk"  // it is on a draining host, and nothing holds up that drain
+	ReasonVolumeAtRisk           = "VolumeAtRisk"  // nothing holds up a drain of its host
 	ReasonWrongIdentity          = "WrongIdentity" // another node responds at the address of a pod
 	ReasonUnreachable            = "Unreachable"   // pods are ready, but do not respond to the operator
 	ReasonChainStalled           = "ChainStalled"

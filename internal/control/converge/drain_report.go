@@ -58,7 +58,7 @@ func (a *Actions) holdDrain(s *State, v Validator, o obstacle) {
 		return
 	}
 
-	isHeld := v.PodRunning && !s.LacksBudgets
+	isHeld := v.PodRunning && !s.LacksBudgets && !v.HasBudgetFailed
 	i := slices.IndexFunc(a.drainWaits, func(w drainWait) bool { return w.obstacle == o && w.host == v.host() && w.isHeld == isHeld })
 	if i < 0 {
 		i = len(a.drainWaits)

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/internal/control/hosts"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -96,6 +97,56 @@ func TestBudgetHoldsOnlyTheLastCopy(t *testing.T) {
 		slices.Sort(unshared)
 		if len(slices.Compact(unshared))+b.NonCritical != len(l.Validators) || b.MaxUnavailable > b.NonCritical {
 			t.Errorf("%s: the budget %+v does not add up", name, b)
+		}
+	}
+}
+
+// Each condition alone decides whether the second archive counts as a copy of the first. No host is draining at first, because a
+// drain can evict both before the operator reacts.
+func TestArchivesThatMayLeaveTogetherAreNoCopies(t *testing.T) {
+	onOneHost := func(l *loop) { l.placeOf("b").Host = l.placeOf("a").Host }
+
+	for name, tt := range map[string]struct {
+		change func(*loop)
+		held   string
+	}{
+		"on two hosts":             {noChange, ""},
+		"on one host":              {onOneHost, "a"},
+		"the other host is closed": {func(l *loop) { cordon(l.node("b")) }, "a"},
+		"the other has a network disk": {func(l *loop) {
+			onOneHost(l)
+			l.placeOf("b").Volume = hosts.MovableVolume
+		}, ""},
+		"all nodes are archives": {func(l *loop) {
+			onOneHost(l)
+			l.keepAllBlocks()
+		}, ""},
+	} {
+		l := defaultLoop(four...)
+		l.placeOf("a").Host.Taints = nil
+		l.makeArchive("a", 1)
+		l.makeArchive("b", 1)
+		tt.change(l)
+
+		if got := strings.Join(l.step().Budget.LastCopies, " "); got != tt.held {
+			t.Errorf("%s: the budget holds %q, want %q", name, got, tt.held)
+		}
+	}
+}
+
+func TestLastCopyWithoutItsBudgetIsAtRisk(t *testing.T) {
+	for _, isCordoned := range []bool{true, false} {
+		l := defaultLoop(9)
+		l.node("a").HasBudgetFailed = true
+		if !isCordoned {
+			l.placeOf("a").Host.Taints = nil
+		}
+
+		l.step()
+		a := l.stepAfter(time.Hour)
+		isAtRisk := len(a.Risks) == 1 && a.Risks[0].Reason == conditions.ReasonVolumeAtRisk
+		if !isAtRisk || len(a.BlockedDrains) > 0 || len(a.Budget.LastCopies) != 1 {
+			t.Errorf("with a cordon %t: got %+v", isCordoned, a)
 		}
 	}
 }

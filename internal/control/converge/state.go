@@ -126,6 +126,9 @@ type Validator struct {
 	Placement hosts.Placement // of its pod and its volume, in a cluster
 	Successor hosts.Successor // with ReplacesOnDrain, if it must leave its host
 
+	// HasBudgetFailed says that the driver could not write the disruption budget of its pod. So a drain may not wait for it.
+	HasBudgetFailed bool
+
 	Failure       conditions.Issue // why the pod does not start; zero: it may still start
 	FailureMayEnd bool             // Failure is likely to end without intervention
 	CannotRestart string           // why a new pod would not start, such as a lost key; empty: it would
