@@ -91,6 +91,17 @@ func TestTolerations(t *testing.T) {
 	}
 }
 
+// minikube's provisioner creates such volumes.
+func TestDirectoryOfAHostIsLocalWithoutAnAffinity(t *testing.T) {
+	var v corev1.PersistentVolume
+	v.Spec.HostPath = &corev1.HostPathVolumeSource{Path: "/data"}
+
+	kind, pin := VolumeOf(&v, "x")
+	if kind != LocalVolume || !pin.Selects(Host{Name: "x"}) || pin.Selects(Host{Name: "y"}) {
+		t.Errorf("got %v on %+v", kind, pin)
+	}
+}
+
 func TestVolumeOf(t *testing.T) {
 	type terms = []corev1.NodeSelectorTerm
 	term := func(key string, operator corev1.NodeSelectorOperator, values ...string) corev1.NodeSelectorTerm {

@@ -31,6 +31,9 @@ func (p Pin) Selects(h Host) bool {
 // VolumeOf returns the kind of a volume that was last used on a host. Only a local one has a pin.
 func VolumeOf(v *corev1.PersistentVolume, host string) (Volume, Pin) {
 	affinity := v.Spec.NodeAffinity
+	if affinity == nil && v.Spec.HostPath != nil { // as on minikube: a pod on another host would get an empty directory
+		return LocalVolume, Pin{Key: metav1.ObjectNameField, Value: host}
+	}
 	if affinity == nil || affinity.Required == nil || len(affinity.Required.NodeSelectorTerms) != 1 {
 		return MovableVolume, Pin{}
 	}
