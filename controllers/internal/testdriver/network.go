@@ -26,8 +26,8 @@ type Network struct {
 
 	FaultStops []string // validators that Faults stop, as far as the control loop allows it
 
-	Offline   []string // validators that have not caught up
-	IsInvalid bool     // the spec has errors
+	NotCaughtUp []string // the names of nodes
+	IsInvalid   bool     // the spec has errors
 
 	// IsAccepted reports whether an error of a spec does not count for this network.
 	IsAccepted func(*field.Error) bool

@@ -90,8 +90,8 @@ func (n *Network) findUnsettled(h *History) string {
 	if n.Now.Sub(n.Polled.Time) > maxStartPollAge {
 		return "its nodes have not been polled yet"
 	}
-	if len(n.Offline) > 0 {
-		return "waiting for " + strings.Join(n.Offline, ", ")
+	if len(n.NotCaughtUp) > 0 {
+		return "waiting for " + strings.Join(n.NotCaughtUp, ", ")
 	}
 
 	for _, node := range n.Polled.Nodes {

@@ -70,7 +70,7 @@ func TestFindUnsettled(t *testing.T) {
 		"a silent node":               {reports(nil), ""},
 		"the oldest poll that counts": {func(n *Network) { n.Now = now.Add(2 * time.Second) }, ""},
 		"an older poll":               {func(n *Network) { n.Now = now.Add(2*time.Second + 1) }, "not been polled"},
-		"a validator is offline":      {func(n *Network) { n.Offline = []string{"a"} }, "waiting for a"},
+		"a validator is offline":      {func(n *Network) { n.NotCaughtUp = []string{"a"} }, "waiting for a"},
 		"faults of a user":            {reports(&message.Status{Faults: &message.FaultStatus{Test: "posnet fault"}}), "fault clear"},
 		"faults of a test":            {reports(&message.Status{Faults: &message.FaultStatus{}}), "b still has"},
 		"evidence may be on its way":  {func(n *Network) { n.Polled.Time = now.Add(-1) }, "evidence"},
@@ -111,8 +111,8 @@ func TestObserve(t *testing.T) {
 		isReady, hasNode bool
 	}{
 		"healthy":                      {notBegun, true, true},
-		"unsettled before the test":    {func(n *Network) { notBegun(n); n.Offline = []string{"a"} }, false, true},
-		"unsettled during the test":    {func(n *Network) { n.Offline = []string{"a"} }, true, true},
+		"unsettled before the test":    {func(n *Network) { notBegun(n); n.NotCaughtUp = []string{"a"} }, false, true},
+		"unsettled during the test":    {func(n *Network) { n.NotCaughtUp = []string{"a"} }, true, true},
 		"the stakes are unknown":       {func(n *Network) { n.Polled.Validators = nil }, false, true},
 		"a response of an earlier pod": {func(n *Network) { n.Pods["b"].UID = "new" }, true, false},
 	} {
