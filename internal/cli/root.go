@@ -70,6 +70,7 @@ func runProgram(ctx context.Context, root *cobra.Command, args []string) int {
 	}
 
 	err := execute(ctx, root)
+	defer func() { _ = output.Flush(root.ErrOrStderr()) }() // its own error has no place to go
 	if err == nil {
 		return 0
 	}
@@ -105,10 +106,15 @@ func execute(ctx context.Context, root *cobra.Command) error {
 		root.SetOut(out)
 	}
 
-	if err := root.ExecuteContext(ctx); err != nil {
-		return local.Advise(err)
-	}
+	err := root.ExecuteContext(ctx)
+	flushErr := output.Flush(root.OutOrStdout())
 
+	switch {
+	case err != nil:
+		return local.Advise(err)
+	case flushErr != nil:
+		return usage.Unknown(flushErr)
+	}
 	return out.Err()
 }
 

@@ -159,6 +159,8 @@ func invalidLanguage(tag string) error {
 }
 
 func (f *checkFlags) run(cmd *cobra.Command, args []string) error {
+	output.QueueWrites(cmd, output.Results)
+
 	own, command := splitArgs(cmd, args)
 
 	if len(own) == 0 && !f.isSecondLab(own) {

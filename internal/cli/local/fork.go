@@ -86,6 +86,8 @@ func (f *forkFlags) addFlags(cmd *cobra.Command) {
 }
 
 func (f *forkFlags) fork(cmd *cobra.Command, node endpoint.Endpoint) error {
+	output.QueueWrites(cmd, f.content())
+
 	if err := cmp.Or(usage.CheckNetworkName(f.name), f.features.Check()); err != nil {
 		return err
 	}

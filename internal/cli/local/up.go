@@ -58,6 +58,7 @@ func NewUp() *cobra.Command {
 		Example: upExamples,
 		Args:    f.parseArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			output.QueueWrites(cmd, f.content())
 			if f.detach && os.Getenv(detachedEnv) == "" {
 				return f.startDetached(cmd)
 			}
@@ -203,7 +204,7 @@ func (f *upFlags) runOptions(out, errs io.Writer) (localnet.RunOptions, error) {
 	o.AllowedHosts = f.allowedHosts
 	o.Pprof = f.pprof
 	o.Dir, o.Reset, o.Ports = f.dir, f.reset, f.ports
-	if f.output != "" || f.awaitsReady() {
+	if f.content() == output.Results {
 		o.Out = io.Discard
 	} else {
 		o.Screen = !f.plain && f.ownsTerminal(out) && os.Getenv("TERM") != "dumb"
@@ -212,6 +213,14 @@ func (f *upFlags) runOptions(out, errs io.Writer) (localnet.RunOptions, error) {
 }
 
 func (f *upFlags) awaitsReady() bool { return f.detach || f.tethered || len(f.command) > 0 }
+
+// content returns what the standard output carries.
+func (f *upFlags) content() output.Content {
+	if f.output != "" || f.awaitsReady() {
+		return output.Results
+	}
+	return output.Progress
+}
 
 // readNetwork sets the manifest and the snapshots, unless the network is the built-in one.
 func (f *upFlags) readNetwork(o *localnet.RunOptions) error {

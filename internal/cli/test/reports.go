@@ -7,6 +7,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/basics/redact"
+	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/testreport"
 	"github.com/posnet/posnet/internal/cli/usage"
 )
@@ -14,6 +15,8 @@ import (
 // Run calls runTests, and writes the reports however that ends. runTests returns all tests that it knows, also with
 // an error. Run returns an error unless all tests have passed and all reports are written.
 func (f *Flags) Run(cmd *cobra.Command, runTests func(*cobra.Command) ([]*testreport.Run, error)) error {
+	output.QueueWrites(cmd, output.Results)
+
 	files, err := testreport.PrepareFiles(testreport.Paths{JUnit: f.junit, HTML: f.html, CSV: f.csv}, f.Files)
 	if err != nil {
 		return err
