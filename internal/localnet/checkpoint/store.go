@@ -5,6 +5,7 @@
 package checkpoint
 
 import (
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -25,8 +26,8 @@ import (
 
 const (
 	descriptionFile = "checkpoint.json"
-	// scratchDir has a checkpoint while it is written or deleted. No name of a checkpoint has a dot.
-	scratchDir = "incomplete.d"
+	// scratchPrefix begins the name of a checkpoint while it is written or deleted. No other name of a checkpoint has a dot.
+	scratchPrefix = "incomplete."
 	// maxDescriptionBytes allows for 200,000 files, which is more than a laptop stores.
 	maxDescriptionBytes = 16 << 20
 )
@@ -49,6 +50,19 @@ func NewStore(dir *state.NetworkDir, lines admin.CommandLines) Store { return St
 
 func (s Store) path(names ...string) string {
 	return filepath.Join(s.dir.Path(), state.CheckpointsDir, filepath.Join(names...))
+}
+
+// newScratchPath deletes what earlier operations have left, and returns a path that none of them had. A database that has met a
+// full disk keeps its path locked until this process ends. On Windows, its files cannot be deleted before that either.
+func (s Store) newScratchPath() string {
+	entries, _ := os.ReadDir(s.path()) // it is missing until the first checkpoint is saved
+	for _, e := range entries {
+		if strings.HasPrefix(e.Name(), scratchPrefix) {
+			_ = os.RemoveAll(s.path(e.Name())) // the next call tries again
+		}
+	}
+
+	return s.path(scratchPrefix + rand.Text()[:8])
 }
 
 // CheckName returns an error unless a checkpoint can have a name.
@@ -147,12 +161,10 @@ func (s Store) Delete(name string) error {
 		return err
 	}
 
-	err := os.RemoveAll(s.path(scratchDir))
+	scratch := s.newScratchPath()
+	err := atomicfile.Rename(vfs.Default, s.path(name), scratch)
 	if err == nil {
-		err = atomicfile.Rename(vfs.Default, s.path(name), s.path(scratchDir))
-	}
-	if err == nil {
-		err = os.RemoveAll(s.path(scratchDir))
+		err = os.RemoveAll(scratch)
 	}
 	if err != nil {
 		return fmt.Errorf("cannot delete checkpoint %s: %w", name, err)

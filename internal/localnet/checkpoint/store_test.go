@@ -6,6 +6,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/posnet/posnet/internal/localnet/state"
 	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
 	"github.com/posnet/posnet/node/config/revertfile"
+	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -221,5 +223,33 @@ func TestCheckComplete(t *testing.T) {
 		if err := checkComplete(tt.saved, found); (err == nil) != tt.isComplete {
 			t.Errorf("%v: %v", tt.saved, err)
 		}
+	}
+}
+
+// After a disk error, a database stays open until the process ends.
+func TestFailedDraftDoesNotBlockTheNext(t *testing.T) {
+	s := newStore(t)
+	owner := store.Identity{Network: network}
+	dataDir := filepath.Join("wiped", state.DataDir)
+	data, err := store.OpenDisposable(filepath.Join(s.dir.Path(), dataDir), owner, nil)
+	check(t, err)
+	check(t, data.Close())
+
+	failed, err := s.Begin("failed")
+	check(t, err)
+	check(t, failed.CopyAtRest())
+	data, err = store.OpenDisposable(filepath.Join(failed.path, dataDir), owner, nil)
+	check(t, err)
+	defer data.Close()
+
+	next, err := s.Begin("two")
+	check(t, err)
+	defer next.Discard()
+	check(t, next.CopyAtRest())
+	_, err = next.Commit(Nodes{Network: network, Stock: []string{"wiped"}})
+	check(t, err)
+
+	if entries, err := os.ReadDir(s.path()); len(entries) != 2 && runtime.GOOS != "windows" {
+		t.Errorf("got the entries %v, %v, want only the two checkpoints", entries, err)
 	}
 }
