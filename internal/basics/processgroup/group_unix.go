@@ -32,7 +32,7 @@ func StartInteractive(command *exec.Cmd) (*Group, error) {
 	}
 	defer terminal.Close()
 
-	if err := command.Start(); err != nil {
+	if err := startCommand(command); err != nil {
 		return nil, err
 	}
 	return &Group{process: command.Process}, nil
@@ -51,7 +51,7 @@ func Start(command *exec.Cmd) (*Group, error) {
 	}
 
 	command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pgid: g.id}
-	if err := command.Start(); err != nil {
+	if err := startCommand(command); err != nil {
 		_ = input.Close() // ends the watchdog, if there is one
 		_ = g.watchdog.Wait()
 		return nil, err

@@ -4,10 +4,14 @@ package processgroup
 
 import (
 	"bufio"
+	"errors"
 	"io"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strconv"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -81,4 +85,33 @@ func TestFailedStartReturns(t *testing.T) {
 			t.Errorf("got the error %v", err)
 		}
 	})
+}
+
+func TestMissingInterpreterIsNotAMissingProgram(t *testing.T) {
+	dir := t.TempDir()
+	absent := filepath.Join(dir, "absent")
+
+	for script, want := range map[string]string{
+		"#!/usr/bin/env sh\r\n":     "carriage return",
+		"#!/bin/sh\r\necho\r\n":     "carriage return",
+		"#!" + absent + "\n":        strconv.Quote(absent),
+		"#! " + absent + " -u\r\n":  strconv.Quote(absent),
+		"#!" + absent + "\x1b[2J\n": `\x1b`,
+	} {
+		check(t, os.WriteFile(filepath.Join(dir, "run.sh"), []byte(script), 0o700))
+
+		for _, start := range []func(*exec.Cmd) (*Group, error){Start, StartInteractive} {
+			command := exec.Command("./run.sh")
+			command.Dir = dir
+
+			_, err := start(command)
+			if missing, _ := errors.AsType[InterpreterError](err); !strings.Contains(missing.Problem, want) {
+				t.Errorf("%q: got %v, want %s", script, err, want)
+			}
+		}
+	}
+
+	if _, err := Start(exec.Command(absent)); !errors.Is(err, fs.ErrNotExist) {
+		t.Errorf("a missing program: got %v", err)
+	}
 }

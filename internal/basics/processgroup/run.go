@@ -15,3 +15,11 @@ func Run(command *exec.Cmd) error {
 
 	return command.Wait()
 }
+
+// InterpreterError means that a program exists, but what would run it does not.
+type InterpreterError struct {
+	Path    string // of the program
+	Problem string // with its remedy
+}
+
+func (e InterpreterError) Error() string { return e.Path + ": " + e.Problem }

@@ -36,6 +36,9 @@ func (p Program) Run(ctx context.Context, dir string, stderr *logs.StderrWriter,
 		group, err = processgroup.Start(cmd)
 		return err
 	})
+	if missing, ok := errors.AsType[processgroup.InterpreterError](err); ok {
+		return StartError{fmt.Errorf("program %s cannot run: %s", p.Path, missing.Problem)}
+	}
 	if err != nil {
 		return StartError{fmt.Errorf("program %s cannot run: %w: build cmd/node for this system",
 			p.Path, cmp.Or(errors.Unwrap(err), err))} // the outer error repeats the path
