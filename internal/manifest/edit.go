@@ -16,7 +16,9 @@ func ParseEdit(text string) (edit []byte, warnings []string, err error) {
 	const hint = `it must be one object with fields of a network's spec, such as "logLevel: debug"`
 
 	objects, err := document.Parse([]byte(text))
-	switch {
+	switch lookalike, hasLookalike := document.FindLookalike([]byte(text)); {
+	case len(objects) != 1 && hasLookalike:
+		return nil, nil, &lookalike
 	case len(objects) != 1 && assignment.MatchString(text):
 		return nil, nil, fmt.Errorf("it must be YAML: write %.200q", assignmentToYAML(text))
 	case err != nil && strings.Contains(text, ": "):

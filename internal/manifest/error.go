@@ -10,7 +10,7 @@ import (
 // Error has all problems of a manifest.
 type Error struct {
 	Source   string    // the path of the file, or "standard input"
-	Problems []Problem // at least one, in the order of the file
+	Problems []Problem // at least one, in the order of the file; a character that only looks like syntax comes first
 }
 
 // Problem is one problem of a manifest.

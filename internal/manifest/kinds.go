@@ -43,7 +43,7 @@ func (e entry) title() string {
 func (o *Objects) parse(source string, data []byte) error {
 	objects, err := document.ParseNext(data, &o.total)
 	if err != nil {
-		return inFile(source, err)
+		return withLookalike(inFile(source, err), data)
 	}
 	if len(objects) == 0 {
 		o.Notices = append(o.Notices, notice("%s: the file contains no objects", source))
@@ -54,7 +54,7 @@ func (o *Objects) parse(source string, data []byte) error {
 
 		e, err := newEntry(source, object)
 		if err != nil {
-			return inFile(source, err)
+			return withLookalike(inFile(source, err), data)
 		}
 		o.add(e)
 		o.addWarnings(e, object)
@@ -83,6 +83,15 @@ func inFile(source string, err error) error {
 	}
 	if e, ok := errors.AsType[*Error](err); ok {
 		e.Source = source
+	}
+	return err
+}
+
+// withLookalike begins the problems of a file with a character that only looks like syntax. That is often the cause of the others.
+func withLookalike(err error, data []byte) error {
+	e, hasProblems := errors.AsType[*Error](err)
+	if found, isFound := document.FindLookalike(data); isFound && hasProblems {
+		e.Problems = slices.Insert(e.Problems, 0, Problem{Line: found.Line, Message: found.Message})
 	}
 	return err
 }

@@ -176,6 +176,10 @@ func FuzzParse(f *testing.F) {
 	}
 
 	f.Fuzz(func(t *testing.T, data []byte) {
+		if found, isFound := FindLookalike(data); isFound && found.Line > 1+len(data) {
+			t.Errorf("got a lookalike in line %d", found.Line)
+		}
+
 		var objects []Object
 		var err error
 		fuzzcheck.CheckAllocation(t, 64<<20+uint64(1000*len(data)), func() { objects, err = Parse(data) })
