@@ -158,11 +158,19 @@ func TestFind(t *testing.T) {
 	}
 }
 
-func TestNamesInOtherEncodings(t *testing.T) {
-	got := []string{Display("\xd5\xc5\xce\xb0"), Display("a\x1b[2J\n"), Display("\xff")}
+func TestNamesInOtherEncodingsKeepTheirBytes(t *testing.T) {
+	taken := map[string]bool{}
 
-	if got[0] != "张伟" || strings.ContainsAny(got[1], "\x1b\n") || strings.Contains(got[2], "\xff") {
-		t.Errorf("got %q", got)
+	for name, want := range map[string]string{
+		"K\xf6hler":        `K\xf6hler`, // Latin-1, and also valid in GB18030
+		"K\xfchler":        `K\xfchler`,
+		"\xd5\xc5\xce\xb0": `\xd5\xc5ΰ`, // GB18030, whose end is also valid in UTF-8
+		"a\x1b[2J\n":       `a\u001b[2J\u000a`,
+	} {
+		student := Display(name)
+		if file := fileName(student, taken); student != want || strings.ContainsAny(file, `\/-`) {
+			t.Errorf("%q: got the student %q and the file %q, want %q and a file without a number", name, student, file, want)
+		}
 	}
 }
 

@@ -8,9 +8,6 @@ import (
 	"slices"
 	"strings"
 	"unicode"
-	"unicode/utf8"
-
-	"golang.org/x/text/encoding/simplifiedchinese"
 
 	"github.com/posnet/posnet/internal/basics/printable"
 )
@@ -99,27 +96,8 @@ func split(path string) []string { return strings.Split(path, string(filepath.Se
 
 func join(elements []string) string { return strings.Join(elements, string(filepath.Separator)) }
 
-// Display returns a path as a printable line.
-func Display(path string) string {
-	elements := split(path)
-	for i := range elements {
-		elements[i] = decode(elements[i])
-	}
-	return printable.Escape(strings.Join(elements, "/"))
-}
-
-// decode reads a name from an archive that was made on a Chinese Windows, which unzip leaves in its encoding.
-func decode(name string) string {
-	if utf8.ValidString(name) {
-		return name
-	}
-
-	decoded, err := simplifiedchinese.GB18030.NewDecoder().String(name)
-	if err != nil || strings.ContainsRune(decoded, utf8.RuneError) {
-		return name
-	}
-	return decoded
-}
+// Display returns a path as a printable line. An archive can leave a name in any encoding, so bytes that are not UTF-8 are escaped.
+func Display(path string) string { return printable.Escape(filepath.ToSlash(path)) }
 
 // fileName returns a name that works in all file systems, some of which ignore case.
 func fileName(student string, taken map[string]bool) string {
