@@ -82,7 +82,7 @@ func (r *LogReader) readFile(path string) (lines []LogLine, err error) {
 	defer file.Close()
 
 	id := logID{source: filepath.Base(filepath.Dir(path))}
-	if id.firstLine, err = bufio.NewReader(file).ReadString('\n'); err != nil {
+	if id.firstLine, _, err = readLine(bufio.NewReader(file)); err != nil {
 		return nil, err
 	}
 
@@ -90,15 +90,32 @@ func (r *LogReader) readFile(path string) (lines []LogLine, err error) {
 	record := struct{ Time time.Time }{info.ModTime()}
 
 	for reader := bufio.NewReader(io.NewSectionReader(file, r.offsets[id], info.Size())); ; {
-		text, err := reader.ReadString('\n')
+		text, size, err := readLine(reader)
 		if err != nil {
 			return lines, err
 		}
-		r.offsets[id] += int64(len(text))
+		r.offsets[id] += size
 
 		isRecord := text[0] == '{' && json.Unmarshal([]byte(text), &record) == nil
 		text = strings.TrimRight(text, "\r\n")
 		lines = append(lines, LogLine{source: id.source, time: record.Time, text: text, isRecord: isRecord})
+	}
+}
+
+// maxLogLineBytes is far more than a node logs in one line. A damaged file can have a line of any length.
+const maxLogLineBytes = 1 << 20
+
+// readLine returns the first maxLogLineBytes of a line, and the size of all of it. An incomplete line comes with an error.
+func readLine(reader *bufio.Reader) (text string, size int64, err error) {
+	var line strings.Builder
+	for {
+		part, err := reader.ReadSlice('\n')
+		size += int64(len(part))
+		line.Write(part[:min(len(part), maxLogLineBytes-line.Len())])
+
+		if !errors.Is(err, bufio.ErrBufferFull) {
+			return line.String(), size, err
+		}
 	}
 }
 

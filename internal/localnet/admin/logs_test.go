@@ -74,3 +74,20 @@ func FuzzLogReader(f *testing.F) {
 		}
 	})
 }
+
+func TestLongLinesAreCut(t *testing.T) {
+	dir := t.TempDir()
+	long := strings.Repeat("x", 2*maxLogLineBytes)
+	appendTo(t, dir+"/a/node.log", long+"\n"+record(1)+long)
+
+	r := NewLogReader(dir, "a")
+	lines, err := r.Read(-1)
+	if err != nil || len(lines) != 2 || !lines[0].isRecord || len(lines[1].text) != maxLogLineBytes { // the file is newer than the record
+		t.Fatalf("got %d lines, or other ones, and the error %v", len(lines), err)
+	}
+
+	appendTo(t, dir+"/a/node.log", "\n")
+	if lines, err := r.Read(-1); err != nil || len(lines) != 1 {
+		t.Errorf("after the end of the last line: got %d lines, and the error %v", len(lines), err)
+	}
+}

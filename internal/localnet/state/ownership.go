@@ -23,7 +23,7 @@ func writeMarker(path string) error {
 }
 
 func hasMarker(path string) bool {
-	text, err := os.ReadFile(filepath.Join(path, markerFile))
+	text, err := jsonfile.Read(filepath.Join(path, markerFile), len(markerText))
 	return err == nil && string(text) == markerText
 }
 
