@@ -6,8 +6,10 @@ import (
 	"encoding/csv"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"reflect"
+	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -58,6 +60,27 @@ func TestCombinationIsTheTestWithItsFlags(t *testing.T) {
 
 	if got := report.Status.Results; len(got) != 16 || !reflect.DeepEqual(got, want) {
 		t.Errorf("got\n%+v\nwant\n%+v", got, want)
+	}
+}
+
+func TestSharesAreThoseOfEachCombination(t *testing.T) {
+	isolate(t)
+	must(t, os.WriteFile("tests.yaml", []byte(paceManifest), 0o600))
+
+	text, err := posnet(t.Context(), "test", "-f", "tests.yaml", "--simulate", "--latency=0", "--vary=validators.bob.replicas=1,3")
+	must(t, err)
+
+	var stakes []string
+	for _, row := range regexp.MustCompile(`([\d.]+) -> ([\d.]+).*?([\d.]+) -> ([\d.]+)`).FindAllStringSubmatch(text, -1) {
+		stakes = append(stakes, row[1], row[3])
+
+		var ofAlice, ofBob float64
+		if _, err := fmt.Sscan(row[2]+" "+row[4], &ofAlice, &ofBob); err != nil || math.Abs(ofAlice+ofBob-100) > 0.2 {
+			t.Errorf("the wins in %q do not add up to 100 percent", row[0])
+		}
+	}
+	if want := []string{"50.0", "50.0", "25.0", "75.0"}; !slices.Equal(stakes, want) {
+		t.Errorf("got the shares %v of the stake, want %v, in:\n%s", stakes, want, text)
 	}
 }
 
