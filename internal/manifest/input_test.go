@@ -2,6 +2,7 @@ package manifest
 
 import (
 	"encoding/binary"
+	"fmt"
 	"os"
 	"path/filepath"
 	"reflect"
@@ -200,5 +201,49 @@ func TestLargestSnapshot(t *testing.T) {
 
 	if got, err := LoadSnapshot("large.yaml"); err != nil || !slices.Equal(got.Accounts, s.Accounts) {
 		t.Errorf("the accounts differ: %v", err)
+	}
+}
+
+// The total of objects stands for those of bytes and values, which the same call counts.
+func TestEachWayOfReadingAFileCountsInTheTotal(t *testing.T) {
+	t.Chdir(t.TempDir())
+
+	objects := func(n int) string { return strings.Repeat("---\n"+namespaceYAML, n) }
+	network := networkYAML + "  ledger: {snapshot: saved}\n"
+	writeFiles(t, map[string]string{
+		"network.yaml": network, "saved.yaml": snapshotYAML("saved"), // three objects
+		"more/a.yaml": objects(1000), "more/b.yaml": objects(997), "one.yaml": objects(1),
+	})
+
+	loadInput := func(paths []string) (Snapshots, []string, error) {
+		_, in, err := OpenInput(paths)
+		if err != nil {
+			return nil, nil, err
+		}
+		return in.Snapshots, in.Notices, nil
+	}
+	loadObjects := func(paths []string) (Snapshots, []string, error) {
+		o, err := LoadObjects(paths)
+		if err != nil {
+			return nil, nil, err
+		}
+		return o.Snapshots, o.Notices, nil
+	}
+
+	for way, paths := range map[string][]string{
+		"named":    {"network.yaml", "more/a.yaml", "more/b.yaml", "saved.yaml"},
+		"matched":  {"network.yaml", "more", "sav*.yaml"},
+		"adjacent": {"network.yaml", "more"},
+	} {
+		for _, load := range []func([]string) (Snapshots, []string, error){loadInput, loadObjects} {
+			if snapshots, _, err := load(paths); snapshots["saved"] == nil {
+				t.Errorf("%s, at the limit: got no snapshot, and the error %v", way, err)
+			}
+
+			snapshots, notices, err := load(append([]string{"one.yaml"}, paths...))
+			if snapshots["saved"] != nil || !strings.Contains(fmt.Sprint(notices, err), "together") {
+				t.Errorf("%s, beyond the limit: got %d snapshots, and the error %v", way, len(snapshots), err)
+			}
+		}
 	}
 }
