@@ -58,17 +58,23 @@ func calmTest(network string) string {
 	return fmt.Sprintf("{apiVersion: posnet.dev/v1alpha1, kind: PosTest, metadata: {name: calm}, spec: {network: %s}}", network)
 }
 
-func TestCommandsNameTheManifestOfTheProject(t *testing.T) {
+func TestCommandsUseTheManifestOfTheProject(t *testing.T) {
 	t.Parallel()
 
 	project := newProject(t)
 	project.writeNetwork("posnet.yaml", "own", steadily)
 	below := project.in("web").with("TMPDIR=" + t.TempDir())
 
-	const advice = `(-f \S+posnet.yaml)`
-	below.fails("posnet test", advice)
-	below.fails("posnet test "+below.fails("posnet test -- false", advice)+" -- false", "^test own")
-	below.prints("posnet up"+freePorts+" -- true", advice)
+	below.prints("posnet test --simulate", "^test own")
+	below.fails("posnet test -- false", "^test own")
+
+	id := below.prints("posnet up"+freePorts+" -- posnet call status", idPattern)
+	below.fails("posnet up --reset"+freePorts+" -- true", "^Error: --reset")
+	below.run(upInBackground + "; test ! -e .posnet")
+	if got := project.networkID(); got != id {
+		t.Errorf("the project runs network %s, and its subdirectory has run %s", got, id)
+	}
+	below.run("posnet down")
 
 	for _, network := range []string{"own", "dev"} {
 		project.write("test.yaml", calmTest(network))

@@ -151,7 +151,7 @@ func TestSelectionNextToOtherNetworks(t *testing.T) {
 		project.in("vendored").fails("mkdir .git; posnet down", "there is no network")
 
 		// A network in a subdirectory hides that of the project, unless it has failed to start.
-		below.fails("posnet up --detach", "9000")
+		below.fails("posnet up --detach --sample dev", "9000")
 		below.prints("posnet down", "network own ")
 		up := below.prints(upInBackground+" -f ../../posnet.yaml", "Warning: .* is stopped: start it with (.*)")
 		below.prints("posnet down", "network home ")

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"slices"
 	"strconv"
@@ -16,7 +15,6 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/basics/shell"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/localnet"
@@ -39,6 +37,8 @@ type upFlags struct {
 	allowedHosts, nodes  []string
 	detach, tethered     bool
 	command              []string // after --
+
+	isInSubdirectory bool // files and dir are those of the project, and no choice of the user
 }
 
 // UpResult is the output of a command that runs a network on this host.
@@ -59,6 +59,10 @@ func NewUp() *cobra.Command {
 		Args:    f.parseArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			output.QueueWrites(cmd, f.content())
+
+			if err := f.adoptProject(cmd); err != nil {
+				return err
+			}
 			if f.detach && os.Getenv(detachedEnv) == "" {
 				return f.startDetached(cmd)
 			}
@@ -256,27 +260,6 @@ func (f *upFlags) readNetwork(o *localnet.RunOptions) error {
 	o.Snapshots = in.Snapshots
 
 	return f.checkHibernation(in.Network)
-}
-
-// hasDefaultManifest also counts a file that cannot be read, such as a broken link. That must not select another network.
-func hasDefaultManifest() bool {
-	_, err := os.Lstat(admin.DefaultManifest)
-
-	return !errors.Is(err, fs.ErrNotExist)
-}
-
-// UnusedManifests names the files that the user may expect a command to read, if there is no ./posnet.yaml.
-func UnusedManifests() (notices []string) {
-	if path, isFound := admin.ProjectManifest(); isFound {
-		notices = append(notices, "the manifest of this project is not used in a subdirectory: to use it, add -f "+shell.Words(path))
-	}
-	for _, name := range []string{"posnet.yml", "posnet.json"} {
-		if _, err := os.Stat(name); err == nil {
-			notices = append(notices, name+" is not used: rename it to posnet.yaml, or name it with -f")
-		}
-	}
-
-	return notices
 }
 
 func (f *upFlags) builtinNotices() []string {

@@ -9,6 +9,10 @@ name with -f. "posnet init" writes such a file. Without a manifest, you get the
 network "dev", with four validators, a faucet and the accounts dev0 to dev9. It
 makes a block as soon as you send a transfer.
 
+In a subdirectory that stores no network, the command uses the posnet.yaml and
+the .posnet of your project, and refuses --reset. It does not look there if you
+set -f, --sample, --dir, --tethered or POSNET_DIR.
+
 --sample runs a sample of "posnet init" without writing a file, and --spec
 changes its settings. To continue its chain later, repeat these flags.
 

@@ -46,11 +46,14 @@ func (f *sampleFlags) check(cmd *cobra.Command) error {
 	case f.isSet() && cmd.Flags().Changed("filename"):
 		return usage.Errorf("--sample and --spec cannot be combined with -f: run either a sample or a file")
 	case f.isSet() && f.name == "" && hasDefaultManifest():
-		return usage.Errorf("--spec changes a sample, not %s: edit that file, or name a sample with --sample",
-			admin.DefaultManifest)
+		return specWithoutSampleError(admin.DefaultManifest)
 	}
 
 	return nil
+}
+
+func specWithoutSampleError(manifestPath string) error {
+	return usage.Errorf("--spec changes a sample, not %s: edit that file, or name a sample with --sample", manifestPath)
 }
 
 // read returns the network. chainDir is the directory in which its chain may continue; empty: the chain is new.

@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
-	"os"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -14,7 +13,6 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/config/samples"
 	"github.com/posnet/posnet/internal/cli/local"
-	"github.com/posnet/posnet/internal/localnet/admin"
 	"github.com/posnet/posnet/internal/localnet/plan"
 	"github.com/posnet/posnet/internal/manifest"
 	"github.com/posnet/posnet/internal/manifest/document"
@@ -33,22 +31,26 @@ const (
 const builtInTimeout = 30 * time.Minute
 
 // applyDefaults selects the tests if no file is named: those in the default manifest, or else the built-in one.
-func (f *testFlags) applyDefaults(cmd *cobra.Command) {
+func (f *testFlags) applyDefaults(cmd *cobra.Command) error {
 	f.hasRepeatFlag = cmd.Flags().Changed("repeat")
 	f.hasRateFlag = cmd.Flags().Changed("rate")
 	f.hasSeedsFlag = cmd.Flags().Changed("seeds")
 	f.hasLatencyFlag = cmd.Flags().Changed("latency")
 
 	if len(f.Files) > 0 {
-		return
-	}
-	if _, err := os.Lstat(admin.DefaultManifest); err == nil {
-		f.Files = []string{admin.DefaultManifest}
-		return
+		return nil
 	}
 
-	Warn(f.errs, local.UnusedManifests()...)
-	f.selectBuiltIn()
+	switch path, isFound, err := local.ImpliedManifest(cmd); {
+	case err != nil:
+		return err
+	case isFound:
+		f.Files = []string{path}
+	default:
+		Warn(f.errs, local.UnusedManifests()...)
+		f.selectBuiltIn()
+	}
+	return nil
 }
 
 // selectBuiltIn is called if the user has given no test. A command then gets the built-in faults.

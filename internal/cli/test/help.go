@@ -3,7 +3,8 @@ package test
 const testHelp = `Run network tests on this host, each on a new network. The tests (PosTest),
 their networks (PosNetwork) and any snapshots come from ./posnet.yaml, or from
 the files that you name with -f. If those have no network, a test uses that of
-posnet.yaml, or the built-in network dev.
+posnet.yaml, or the built-in network dev. In a subdirectory that stores no
+network, posnet.yaml is that of your project, unless --dir or POSNET_DIR is set.
 
 With a COMMAND and no PosTest, posnet runs a built-in test on your network, or
 else on one with the accounts dev0 to dev9. It halts the chain twice, kills

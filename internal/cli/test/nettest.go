@@ -60,7 +60,9 @@ func NewTest() *cobra.Command {
 		ValidArgsFunction: usage.CompleteCommand,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			f.errs = cmd.ErrOrStderr()
-			f.applyDefaults(cmd)
+			if err := f.applyDefaults(cmd); err != nil { // Run replaces the reports of an earlier run
+				return f.Run(cmd, func(*cobra.Command) ([]*testreport.Run, error) { return nil, err })
+			}
 			return f.Run(cmd, f.runTests)
 		},
 	}

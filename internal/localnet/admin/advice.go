@@ -69,7 +69,7 @@ func (c CommandLines) Flags() string {
 // InDir is Command for arguments that name the network themselves, as in "down dev".
 func (c CommandLines) InDir(args ...string) string { return c.start(args) + c.dirFlag() }
 
-// Up returns a command line of posnet up, which does not search the parents of the working directory.
+// Up returns a command line of posnet up. It names each directory but the default, because up searches no parent if it gets -f.
 func (c CommandLines) Up(args ...string) string {
 	if !isSameDir(c.dir, StartDir()) {
 		args = slices.Concat(args, []string{"--dir", c.dir})
