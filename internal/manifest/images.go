@@ -1,40 +1,19 @@
 package manifest
 
-import (
-	"encoding/json"
-	"slices"
+import "github.com/posnet/posnet/api/v1alpha1"
 
-	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/basics/printable"
-)
-
-// unusedImages returns a notice for each image that is meant to differ from the others. Without it, a test of a canary
-// would pass and seem to have run it.
+// unusedImages returns a notice for each validator with an image of its own. Without it, a canary would seem to run.
 func (e entry) unusedImages() (notices []string) {
-	add := func(owner string) {
-		notices = append(notices, notice("%s: the image of %s is ignored: only a cluster runs images; "+
-			"to run another program here, use --node NAME=PATH", e.place(), owner))
+	n, isNetwork := e.value.(*v1alpha1.PosNetwork)
+	if !isNetwork {
+		return nil
 	}
 
-	switch o := e.value.(type) {
-	case *v1alpha1.PosNetwork:
-		for _, v := range o.Spec.Validators {
-			if hasImage(v) {
-				add("validator " + v.Name)
-			}
-		}
-
-	case *v1alpha1.PosTest:
-		for _, step := range o.Spec.Steps {
-			var edit v1alpha1.PosNetworkSpec
-			isEdit := step.Apply != nil && json.Unmarshal(step.Apply.Raw, &edit) == nil // the test reports the error
-			if isEdit && (edit.Image != "" || slices.ContainsFunc(edit.Validators, hasImage)) {
-				add("step " + printable.Quote(step.Name, maxQuotedBytes))
-			}
+	for _, v := range n.Spec.Validators {
+		if v.Image != "" {
+			notices = append(notices, notice("%s: the image of validator %s is ignored: only a cluster runs images; "+
+				"to run another program here, use --node NAME=PATH", e.place(), v.Name))
 		}
 	}
-
 	return notices
 }
-
-func hasImage(v v1alpha1.Validator) bool { return v.Image != "" }

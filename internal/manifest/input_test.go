@@ -130,23 +130,14 @@ func TestImagesOfCanariesHaveANotice(t *testing.T) {
 	t.Chdir(t.TempDir())
 	writeFiles(t, map[string]string{
 		"a.yaml": manifestHeader + "  image: all\n  validators: [{name: alice, stake: 1}, {name: bob, stake: 1, image: own}]\n",
-		"b.yaml": `apiVersion: posnet.dev/v1alpha1
-kind: PosTest
-metadata: {name: one}
-spec:
-  network: alpha
-  steps:
-    - {name: canary, apply: {validators: [{name: alice, image: own}]}}
-    - {name: revert, apply: {validators: [{name: alice, image: ""}]}}
-`,
 	})
 
 	o, err := LoadObjects([]string{"."})
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := []string{"a.yaml:1: the image of validator bob is ignored", `b.yaml:1: the image of step "canary" is ignored`}
-	if got := o.Unused(o.Networks[0], o.Tests[0]); !slices.EqualFunc(got, want, strings.HasPrefix) {
+	want := []string{"a.yaml:1: the image of validator bob is ignored"}
+	if got := o.Unused(o.Networks[0]); !slices.EqualFunc(got, want, strings.HasPrefix) {
 		t.Errorf("the notices are %q", got)
 	}
 }

@@ -155,7 +155,7 @@ func (o *Objects) Source(object any) string {
 }
 
 // Unused returns the Notices, and one for each object that is not among the given networks, tests and snapshots.
-// A network also uses the snapshot that it names. Images that only some nodes or steps would get have a notice, too,
+// A network also uses the snapshot that it names. Images that only some nodes would get have a notice, too,
 // and so do values that only a cluster rejects.
 func (o *Objects) Unused(used ...any) []string {
 	isUsed := map[any]bool{}

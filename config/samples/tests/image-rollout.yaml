@@ -32,7 +32,7 @@ spec:
   steps:
     - name: warm up
       until: "height >= 5"
-    # Replace this by the image to test. It is the default image under its full name.
+    # To test an image in a cluster, put it here. This is the default image under its full name.
     - name: rollout
       apply:
         image: docker.io/posnet/posnet:0.10.0

@@ -117,7 +117,7 @@ func (f *testFlags) builtInCases() ([]testCase, error) {
 	}
 
 	c.programs = f.programs
-	return []testCase{c}, f.checkProgramNames(&c)
+	return []testCase{c}, f.checkPrograms(&c)
 }
 
 // readBuiltInTest sets no defaults in the test. The sample needs none, because each of its steps has a duration.

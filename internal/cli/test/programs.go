@@ -1,9 +1,13 @@
 package test
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/basics/release"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/localnet/validator"
 	"github.com/posnet/posnet/internal/manifest"
@@ -18,10 +22,16 @@ func (f *testFlags) parsePrograms() (err error) {
 	return nil
 }
 
-// checkProgramNames requires that a valid test runs each program, from its start or after an edit. Otherwise it
-// would pass without it.
-func (f *testFlags) checkProgramNames(c *testCase) error {
-	n := c.network
+// checkPrograms requires that a valid test runs each program and each image that it names, from its start or after an edit.
+// Otherwise it would pass without them.
+func (f *testFlags) checkPrograms(c *testCase) error {
+	// The image of a whole network says where a cluster finds posnet. Only that of a step or a validator is under test.
+	n := c.network.DeepCopy()
+	n.Spec.Image = ""
+
+	if err := f.checkImages(&n.Spec); err != nil {
+		return fmt.Errorf("test %s: %w", c.test.Name, err)
+	}
 	names := topology.ValidatorNames(&n.Spec)
 
 	for _, s := range c.test.Spec.Steps {
@@ -33,6 +43,10 @@ func (f *testFlags) checkProgramNames(c *testCase) error {
 		if n, err = manifest.Merge(n, s.Apply.Raw); err != nil {
 			return fmt.Errorf("test %s: step %q: apply%w", c.test.Name, s.Name, err)
 		}
+		if err := f.checkImages(&n.Spec); err != nil {
+			return fmt.Errorf("test %s: step %q: %w", c.test.Name, s.Name, err)
+		}
+
 		for _, name := range topology.ValidatorNames(&n.Spec) {
 			if !slices.Contains(names, name) {
 				names = append(names, name)
@@ -44,5 +58,28 @@ func (f *testFlags) checkProgramNames(c *testCase) error {
 		return usage.Errorf("test %s: %w", c.test.Name, err)
 	}
 
+	return nil
+}
+
+// stockImage has the same node as this program.
+const stockImage = "posnet/posnet:" + release.Version
+
+// checkImages returns an error if a validator would run the stock node in place of another image.
+func (f *testFlags) checkImages(spec *v1alpha1.PosNetworkSpec) error {
+	for _, v := range spec.Validators {
+		image := cmp.Or(v.Image, spec.Image, stockImage)
+		if strings.TrimPrefix(image, "docker.io/") == stockImage {
+			continue
+		}
+
+		alone := *spec
+		alone.Validators = []v1alpha1.Validator{v}
+		for _, replica := range topology.ValidatorNames(&alone) {
+			if _, isReplaced := f.programs[replica]; !isReplaced {
+				return fmt.Errorf("validator %s has the image %.200q, which only a cluster runs: "+
+					"use kubectl posnet test, remove the image, or run a program instead with --node %[1]s=PATH", replica, image)
+			}
+		}
+	}
 	return nil
 }

@@ -84,7 +84,7 @@ func (f *testFlags) loadCases(errs io.Writer) ([]testCase, error) {
 		if err := plan.CheckTest(c.test, c.network); err != nil {
 			return nil, fmt.Errorf("%s: test %s: %w", cmp.Or(objects.Source(c.test), c.source), c.test.Name, err)
 		}
-		if err := cmp.Or(f.checkProgramNames(c), f.CheckRepeat(c.test, &c.network.Spec)); err != nil {
+		if err := cmp.Or(f.checkPrograms(c), f.CheckRepeat(c.test, &c.network.Spec)); err != nil {
 			return nil, err
 		}
 	}
