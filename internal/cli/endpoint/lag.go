@@ -30,20 +30,31 @@ func (c *Connection) NoteLag(w io.Writer) {
 	}
 }
 
-// CheckCurrent returns an error with exit code 3 if the node itself says that it is not ready. A command prints its
+// CheckCurrent returns an error with exit code 3 if the node itself says that it is cut off or not ready. A query prints its
 // result first: if no node is ready, as on a full disk, that is the only way to read the accounts.
 func (c *Connection) CheckCurrent() error {
-	if c.Node.Ready {
-		return nil
+	if err := c.CheckNotCutOff(); err != nil || c.Node.Ready {
+		return err
 	}
 	return usage.Unknown(errors.New("the result may be outdated, because the node is not ready: try again, or use another node"))
 }
+
+// CheckNotCutOff returns an error with exit code 3 if the chain may continue without the node. A halted chain is no such
+// case, because no node has newer blocks.
+func (c *Connection) CheckNotCutOff() error {
+	if !isCutOff(c.Node) {
+		return nil
+	}
+	return usage.Unknown(errors.New("the state of the node may be outdated, because a fault cuts it off: end the fault, or use another node"))
+}
+
+func isCutOff(s message.Status) bool { return s.Halt != nil && s.Halt.Reason == message.HaltCutOff }
 
 func lagReason(s message.Status) string {
 	switch {
 	case !s.Ready:
 		return s.NotReadyReason
-	case s.Halt != nil && s.Halt.Reason == message.HaltCutOff:
+	case isCutOff(s):
 		return s.Halt.Message
 	case !quorum.IsReached(s.OnlineStake, s.TotalStake): // a node cannot tell stopped validators from a partition
 		return fmt.Sprintf("it reaches only %d of %d stake", s.OnlineStake, s.TotalStake)

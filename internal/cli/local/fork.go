@@ -52,6 +52,9 @@ with --network. If you omit the flag, the command shows the id that the node
 reports, and asks you to confirm it. If you pass a name, it accepts the node's
 id with a warning.
 
+If a fault cuts the node off, or if it is not ready, the command copies nothing,
+and exits with 3. You can copy a halted chain.
+
 The manifest of the copy is written to .posnet/NAME.yaml. Some settings, such as
 the block interval, cannot be copied from a node. A comment in the file lists
 them. You can edit the file, and run it again with "posnet up -f FILE".`,
@@ -131,6 +134,12 @@ func (f *forkFlags) copyNetwork(cmd *cobra.Command, node endpoint.Endpoint) (*ge
 		return nil, nil, err
 	}
 	defer c.Close()
+
+	if isHalted := c.Node.Halt != nil; !isHalted && !c.Node.Ready { // a running copy cannot report that with its exit code
+		c.NoteLag(cmd.ErrOrStderr())
+		return nil, nil, c.CheckCurrent()
+	}
+
 	snapshot, g, err := fetchSnapshot(cmd, c)
 	if err != nil {
 		return nil, nil, err
