@@ -110,7 +110,7 @@ func (p *tab) visitWallet() {
 	p.awaitText(`970 tokens.*→ bc70b8…4bf2.*Final`)
 	p.check("wallet")
 	p.click("→ bc70b8…4bf2")
-	p.awaitText(`Final, in.*Download proof`)
+	network := p.awaitText(`Final, in.*Download proof.*posnet proof --check \S+ --network ([0-9a-f]{64})`)[1]
 	p.check("record")
 	var file string
 	p.must(`const { connect } = await import("./client.js");
@@ -120,7 +120,7 @@ func (p *tab) visitWallet() {
 	if err := json.Unmarshal([]byte(file), &proof); err != nil {
 		p.t.Fatal(err)
 	}
-	if _, err := proof.Verify(); err != nil || proof.Record.Record.Amount != 30 {
+	if v, err := proof.Verify(); err != nil || v.Network.String() != network || proof.Record.Record.Amount != 30 {
 		p.t.Errorf("the downloaded proof: %v, %+v", err, proof.Record.Record)
 	}
 	p.must(`location.hash = "#/account/bc70b89d-4521-454c-bebc-6c2456074bf2"`, nil)

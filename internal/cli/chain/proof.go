@@ -82,7 +82,9 @@ record carries data, the proof shows that this data existed at the time of the
 block.
 
 You need not trust the node, but you must know the id of the network. Compare
-the printed id with the one that you know, or pass it with --network.
+the printed id with the one that you know, or pass it with --network. Anyone can
+make a valid proof on a chain of their own. So without --network ID or --trust,
+--check prints its result and exits with 3. An invalid proof exits with 1.
 
 A proof starts at the genesis, so in a network with staking it grows with each
 epoch. For a shorter proof, use --trust to start at a later block whose hash you
@@ -234,7 +236,15 @@ func (f *proofFlags) checkFile(cmd *cobra.Command) error {
 		return err
 	}
 
-	return f.print(cmd, proof, verified, "the file")
+	if err := f.print(cmd, proof, verified, "the file"); err != nil || f.isPinned() {
+		return err
+	}
+	return usage.Unknown(errors.New("the proof is valid, but any chain could have made it: set --network to an id that you trust, or --trust"))
+}
+
+// isPinned reports whether the user has identified the chain. A name does not, because any chain can have it.
+func (f *proofFlags) isPinned() bool {
+	return f.node.HasNetworkID() || f.trusted != nil
 }
 
 // print reports what was proved, and the network that it relies on.
@@ -242,7 +252,7 @@ func (f *proofFlags) print(cmd *cobra.Command, p *light.InclusionProof, v *light
 	r := proofResult{
 		ID: p.Proof.ID, Height: v.Header.Height, Time: v.Header.Time.Std(), Record: p.Record.Record,
 		SignedStake: v.SignedStake, TotalStake: v.TotalStake, SkippedSets: v.SkippedSets,
-		Network: v.Genesis.Name, NetworkID: v.Network, Pinned: f.node.HasNetworkID(), Block: v.Header.Hash(),
+		Network: v.Genesis.Name, NetworkID: v.Network, Pinned: f.isPinned(), Block: v.Header.Hash(),
 	}
 	for _, validator := range v.Signers {
 		r.Signers = append(r.Signers, validator.Name)
@@ -255,7 +265,6 @@ func (f *proofFlags) print(cmd *cobra.Command, p *light.InclusionProof, v *light
 
 	since := "genesis"
 	if f.trusted != nil {
-		r.Pinned = true
 		r.TrustedHeight = f.trusted.Height
 		since = fmt.Sprintf("the trusted block %d", f.trusted.Height)
 		trust = "matches --trust"

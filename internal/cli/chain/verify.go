@@ -163,7 +163,8 @@ func (f *verifyFlags) openSources(ctx context.Context, args []string, errs io.Wr
 		return f.openNode(ctx, from, errs)
 	}
 	if !info.IsDir() {
-		return nil, fmt.Errorf("%q is a file, not a directory or HOST:PORT: if it is the proof of a record, use posnet proof --check", from)
+		return nil, fmt.Errorf("%q is a file, not a directory or HOST:PORT: if it is the proof of a record, use "+
+			"posnet proof --check FILE --network ID", from)
 	}
 
 	dirs, err := source.FindDataDirs(from)

@@ -1,7 +1,7 @@
 // One record: its state, its fields and its JSON.
 import { useState } from "./vendor.js";
 import { Facts, Heading, blockLink, dateAndTime, tokens } from "./layout.js";
-import { node, second } from "./live.js";
+import { node, second, status } from "./live.js";
 import { clean, number, t } from "./text.js";
 import { multilineText } from "./transfers.js";
 import {
@@ -100,7 +100,7 @@ function Proof({ id, height }) {
   return html`
     <p>${t("finalIn")} ${blockLink(height)}</p>
     <p><button class="button" disabled=${!node.value} onClick=${save}>${t("downloadProof")}</button></p>
-    <p>${t("proofHelp")} <code>posnet proof --check ${file}</code></p>
+    <p>${t("proofHelp")} <code>posnet proof --check ${file} --network ${status.value?.networkId ?? "ID"}</code></p>
     ${error && html`<${Pending} error=${error} />`}`;
 }
 
