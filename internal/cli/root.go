@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -69,7 +70,10 @@ func runProgram(ctx context.Context, root *cobra.Command, args []string) int {
 		defer cancel()
 	}
 
-	err := execute(ctx, root)
+	err := wallet.RefuseSecrets(ownArguments(root, args))
+	if err == nil {
+		err = execute(ctx, root)
+	}
 	defer func() { _ = output.Flush(root.ErrOrStderr()) }() // its own error has no place to go
 	if err == nil {
 		return 0
@@ -79,6 +83,16 @@ func runProgram(ctx context.Context, root *cobra.Command, args []string) int {
 	}
 
 	return usage.ExitCode(err)
+}
+
+// ownArguments returns a command line without the user's COMMAND, which posnet only passes on.
+func ownArguments(root *cobra.Command, args []string) []string {
+	cmd, _, err := root.Find(args)
+	dash := slices.Index(args, "--")
+	if err == nil && dash >= 0 && strings.Contains(cmd.Use, "-- COMMAND") {
+		return args[:dash]
+	}
+	return args
 }
 
 // completionTimeout limits the time for which a completion blocks the shell.
