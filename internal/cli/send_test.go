@@ -276,3 +276,17 @@ func BenchmarkSend(b *testing.B) {
 		}
 	}
 }
+
+// A script can pass an optional reference.
+func TestEmptyDataIsNoData(t *testing.T) {
+	t.Parallel()
+
+	n := startNetwork(t, "pool.size >= 1")
+	url := n.Nodes[0].Addresses().API
+
+	if err := <-startSend(t.Context(), url, "--data", ""); usage.ExitCode(err) != usage.ExitUsage {
+		t.Errorf("without an amount: got %v", err)
+	}
+	must(t, <-startSend(t.Context(), url, "5", "--data", ""))
+	awaitSpent(t, n, 5)
+}

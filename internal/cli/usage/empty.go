@@ -13,7 +13,7 @@ import (
 var mayBeEmpty = []string{
 	"cursor",    // the first page, so that a loop needs no special case
 	"namespace", // that of the context, as in kubectl
-	"data",      // send has an error of its own
+	"data",      // no data, for a script with an optional reference
 }
 
 // refuseEmptyFlags makes an empty value an error in the flags of a program. The unset variable of a script would

@@ -21,18 +21,18 @@ import (
 type dataFlags struct{ text, file string }
 
 func (f *dataFlags) add(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.text, "data", "", "text to store in the transfer, such as a reference")
+	cmd.Flags().StringVar(&f.text, "data", "", "text to store in the transfer, such as a reference; an empty text means no data")
 	cmd.Flags().StringVar(&f.file, "data-file", "", "file whose bytes are stored in the transfer; - for standard input")
 	usage.CompleteFlag(cmd, "data", cobra.NoFileCompletions)
 }
 
-// read returns the data unchanged, or nil without a flag.
+// read returns the data unchanged, or nil if there is none.
 func (f *dataFlags) read(cmd *cobra.Command) (data []byte, err error) {
 	var source string
 	switch flags := cmd.Flags(); {
 	case flags.Changed("data") && flags.Changed("data-file"):
 		return nil, usage.Errorf("--data and --data-file exclude each other: a transfer has one data field")
-	case flags.Changed("data"):
+	case f.text != "":
 		source = "--data"
 		data = []byte(f.text)
 	case flags.Changed("data-file"):
@@ -45,7 +45,7 @@ func (f *dataFlags) read(cmd *cobra.Command) (data []byte, err error) {
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("--data-file: %w", err)
-	case len(data) == 0: // an unset variable in a script must not pay without the reference
+	case len(data) == 0: // a failed command before a pipe must not pay without the reference
 		return nil, usage.Errorf("%s is empty: omit the flag for a transfer without data", source)
 	case len(data) > types.MaxDataBytes:
 		return nil, usage.Errorf("%s has more than %d bytes, the greatest ledger.maxDataBytes: send its hash instead",
