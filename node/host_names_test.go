@@ -7,11 +7,25 @@ import (
 )
 
 // A website that resolves its own name to 127.0.0.1 sends that name, and no origin.
-func TestOnlyLoopbackPortsCheckTheHost(t *testing.T) {
-	for listen, isChecked := range map[string]bool{"127.0.0.1:0": true, "localhost:0": true, "0.0.0.0:0": false, ":0": false} {
+func TestWhichPortsCheckTheHost(t *testing.T) {
+	const loopback, all = "127.0.0.1:0", "0.0.0.0:0"
+	proxy := []string{"proxy.example"}
+
+	for name, c := range map[string]struct {
+		api, metrics, peersFile  string
+		allowed                  []string
+		checksAPI, checksMetrics bool
+	}{
+		"the API on loopback":     {api: loopback, metrics: all, checksAPI: true},
+		"the metrics on loopback": {api: ":0", metrics: loopback, checksMetrics: true},
+		"behind a local proxy":    {api: "localhost:0", metrics: "localhost:0", allowed: proxy, checksAPI: true, checksMetrics: true},
+		"in a container":          {api: all, metrics: all, allowed: proxy, checksAPI: true},
+		"in a pod":                {api: all, metrics: ":0", allowed: proxy, peersFile: "peers.json"},
+	} {
 		o := soleValidator()
-		o.Config.Listen.API, o.Config.Listen.Metrics = listen, listen
-		o.Config.AllowedHosts = []string{"proxy.example"}
+		o.Config.Listen.API, o.Config.Listen.Metrics = c.api, c.metrics
+		o.Config.AllowedHosts = c.allowed
+		o.Config.PeersFile = c.peersFile
 		o.Config.Pprof = true
 
 		n, err := Start(t.Context(), o)
@@ -20,18 +34,21 @@ func TestOnlyLoopbackPortsCheckTheHost(t *testing.T) {
 		}
 		t.Cleanup(func() { _ = n.Close() })
 
-		for address, paths := range map[string][]string{
-			n.Addresses().API:     {"/", "/state", "/version", "/ws", "/missing"},
-			n.Addresses().Metrics: {"/metrics", "/healthz", "/debug/pprof/"},
-		} {
+		isForeign := map[string]bool{
+			"site.example:9000": true, "proxy.example": len(c.allowed) == 0, "localhost:9000": false, "192.0.2.1:9000": false,
+		}
+		check := func(address string, isChecked bool, paths ...string) {
 			for _, path := range paths {
-				for host, isForeign := range map[string]bool{"site.example:9000": true, "proxy.example": false, "localhost:9000": false} {
+				for host, isForeign := range isForeign {
 					if got := statusForHost(t, address, path, host); (got == http.StatusForbidden) != (isChecked && isForeign) {
-						t.Errorf("on %s, GET %s for %s has the status %d", listen, path, host, got)
+						t.Errorf("%s: GET %s for %s has the status %d", name, path, host, got)
 					}
 				}
 			}
 		}
+
+		check(n.Addresses().API, c.checksAPI, "/", "/state", "/version", "/ws", "/missing")
+		check(n.Addresses().Metrics, c.checksMetrics, "/metrics", "/healthz", "/debug/pprof/")
 	}
 }
 

@@ -24,9 +24,9 @@ func IsLoopback(address string) bool {
 	return host == "localhost" || (err == nil && ip.Unmap().IsLoopback())
 }
 
-// LoopbackAdmits reports whether a listener on loopback serves a request with a Host header. A website can resolve a name of its own
-// to 127.0.0.1 (DNS rebinding), and the browser then lets it read the responses. The header reveals that name.
-func LoopbackAdmits(header string, allowed []string) bool {
+// AdmitsHost reports whether a listener that knows its names serves a request with a Host header. A website can resolve a name of its own
+// to the node (DNS rebinding), and the browser then lets it read the responses. The header reveals that name.
+func AdmitsHost(header string, allowed []string) bool {
 	host := nameOfHost(header)
 	if _, err := netip.ParseAddr(host); err == nil || host == "localhost" {
 		return true
@@ -38,8 +38,8 @@ func LoopbackAdmits(header string, allowed []string) bool {
 	return isPrivate || isFromProgram || slices.Contains(allowed, host)
 }
 
-// LoopbackRefusal explains a Host header that LoopbackAdmits rejects.
-func LoopbackRefusal(header string) string {
+// HostRefusal explains a Host header that AdmitsHost rejects.
+func HostRefusal(header string) string {
 	return fmt.Sprintf("This node does not serve the name %.256q: use localhost, or add the name to spec.api.allowedHosts or --allowed-hosts",
 		nameOfHost(header))
 }

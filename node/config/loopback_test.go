@@ -25,7 +25,7 @@ func TestAdmits(t *testing.T) {
 		},
 	} {
 		for _, header := range headers {
-			if got := LoopbackAdmits(header, []string{"proxy.example", "null"}); got != want {
+			if got := AdmitsHost(header, []string{"proxy.example", "null"}); got != want {
 				t.Errorf("%q: got %v", header, got)
 			}
 		}

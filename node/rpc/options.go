@@ -29,8 +29,11 @@ type Options struct {
 	// addresses and localhost: see docs/api.md.
 	AllowedHosts []string
 	// IsLoopback states that the server is configured for a loopback address. It then serves only the
-	// names of config.LoopbackAdmits, also to requests without an origin.
+	// names of config.AdmitsHost, also to requests without an origin. So does a server with
+	// AllowedHosts, outside a cluster.
 	IsLoopback bool
+	// ListenName is the host of the configured address, which the server always serves. It can be a name.
+	ListenName string
 	// ServiceName is the name of the node's Service in a cluster, without a domain. A request to that
 	// name may have the same name as its origin. Outside a cluster, leave it empty.
 	ServiceName string

@@ -20,12 +20,12 @@ var serviceDomains = []string{".svc", ".svc.cluster.local", ".svc.cluster.local.
 //
 // The Host header must be a name that no website controls, or an allowed host. Otherwise a page could
 // resolve its own host name to the node (DNS rebinding) and would have the same origin. Its GET requests then have no
-// origin at all. Only a node on loopback can refuse those: programs reach any other node by names that it does not know.
+// origin at all. A node can refuse those only if it knows the names by which programs reach it.
 func (s *Server) checkOrigin(r *http.Request) *message.Error {
 	host := (&url.URL{Host: r.Host}).Hostname()
-	isKnownName := config.LoopbackAdmits(r.Host, s.options.AllowedHosts) || s.isServiceName(host)
-	if s.options.IsLoopback && !isKnownName {
-		return message.Errorf(message.StatusForbidden, "%s", config.LoopbackRefusal(r.Host))
+	isKnownName := config.AdmitsHost(r.Host, s.options.AllowedHosts) || s.isServiceName(host) || s.isListenName(host)
+	if s.knowsItsNames() && !isKnownName {
+		return message.Errorf(message.StatusForbidden, "%s", config.HostRefusal(r.Host))
 	}
 
 	origin := r.Header.Get("Origin")
@@ -53,6 +53,16 @@ func (s *Server) checkOrigin(r *http.Request) *message.Error {
 	}
 	return nil
 }
+
+// knowsItsNames reports whether the node is on loopback, or the user has listed its names. In a cluster, that list is
+// incomplete: programs also use SERVICE.NAMESPACE and the names of load balancers.
+func (s *Server) knowsItsNames() bool {
+	isInCluster := s.options.ServiceName != ""
+
+	return s.options.IsLoopback || (!isInCluster && len(s.options.AllowedHosts) > 0)
+}
+
+func (s *Server) isListenName(host string) bool { return strings.EqualFold(host, s.options.ListenName) }
 
 // isServiceName reports whether a host is the name of a Service in a cluster. With api.forwardTo, that can be
 // the Service of another network, which this node does not know.

@@ -49,7 +49,7 @@ type Server struct {
 	Logger  *slog.Logger
 	Pprof   bool // serve profiles of the whole process at /debug/pprof/
 
-	IsLoopback   bool     // it is configured for a loopback address, and serves only the names of config.LoopbackAdmits
+	IsLoopback   bool     // it is configured for a loopback address, and serves only the names of config.AdmitsHost
 	AllowedHosts []string // further names for that case
 }
 
@@ -77,8 +77,8 @@ func (s Server) Serve(ctx context.Context, l net.Listener) error {
 // checkHost keeps a website from reading a loopback port through a name of its own.
 func (s Server) checkHost(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if s.IsLoopback && !config.LoopbackAdmits(r.Host, s.AllowedHosts) {
-			http.Error(w, config.LoopbackRefusal(r.Host), http.StatusForbidden)
+		if s.IsLoopback && !config.AdmitsHost(r.Host, s.AllowedHosts) {
+			http.Error(w, config.HostRefusal(r.Host), http.StatusForbidden)
 			return
 		}
 		next.ServeHTTP(w, r)
