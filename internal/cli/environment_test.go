@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -23,10 +24,21 @@ func TestCommandsSpareAnotherNetworkThanTheEnvironments(t *testing.T) {
 	stored.Close()
 	must(t, os.WriteFile(filepath.Join(dir, own.Name, state.GenesisFile), own.Encode(), 0o600))
 
-	for _, line := range []string{"reset", "revert a", "checkpoint save a", "checkpoint delete a"} {
+	// With the invalid port, up would fail instead of running a network.
+	must(t, os.WriteFile(admin.DefaultManifest, fmt.Appendf(nil, `{apiVersion: posnet.dev/v1alpha1, kind: PosNetwork,
+  metadata: {name: %s}, spec: {validators: [{name: alice, stake: 1}]}}`, own.Name), 0o600))
+	const up = "up --reset --api-port=-1"
+
+	for _, line := range []string{"reset", "revert a", "checkpoint save a", "checkpoint delete a", up} {
 		_, err := posnet(t.Context(), strings.Fields(line)...)
 		if err == nil || !strings.Contains(err.Error(), "POSNET_URL") || !admin.HasChain(dir, own.Name) {
 			t.Fatalf("%s: got %v", line, err)
+		}
+	}
+
+	for _, choice := range []string{" -f " + admin.DefaultManifest, " --sample " + own.Name, " --dir " + dir} {
+		if _, err := posnet(t.Context(), strings.Fields(up+choice)...); err == nil || strings.Contains(err.Error(), "POSNET_URL") {
+			t.Errorf("%s: got %v", up+choice, err)
 		}
 	}
 
