@@ -102,14 +102,14 @@ func firstInGo(ctx context.Context, network *client.Network, r request) result {
 
 	var err error
 	if r.Topic == "events" {
-		o := client.FollowEventsOptions{From: max(1, r.From), Bookmark: &got.Bookmark, OnHeight: onHeight}
+		o := client.FollowEventsOptions{From: r.From, Bookmark: &got.Bookmark, OnHeight: onHeight}
 		o.Validator = r.Validator
 		for event, loopErr := range network.FollowEvents(ctx, o) {
 			got.Height, got.Index, err = event.Height, event.Index, loopErr
 			break
 		}
 	} else {
-		o := client.FollowOptions{From: max(1, r.From), Bookmark: &got.Bookmark, OnHeight: onHeight}
+		o := client.FollowOptions{From: r.From, Bookmark: &got.Bookmark, OnHeight: onHeight}
 		for record, loopErr := range network.Follow(ctx, o) {
 			got.Height, got.Index, err = record.Height, record.Index, loopErr
 			break

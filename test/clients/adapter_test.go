@@ -62,6 +62,8 @@ type request struct {
 	Topic     string `json:"topic,omitempty"`
 	Bookmark  string `json:"bookmark,omitempty"`
 	Validator string `json:"validator,omitempty"`
+	// EmptyBookmark makes it pass an empty string as the bookmark.
+	EmptyBookmark bool `json:"emptyBookmark,omitempty"`
 	// EndsAtHeight makes it return the first report of a height instead of an item.
 	EndsAtHeight bool `json:"endsAtHeight,omitempty"`
 	// AtNextBlock makes it begin after the newest block.

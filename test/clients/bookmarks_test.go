@@ -54,6 +54,32 @@ func (f *fixture) blockHash(network *posnettest.Network, height int) string {
 // withoutHash returns a bookmark as release 0.6.0 wrote it.
 func withoutHash(bookmark string) string { return strings.Join(strings.Split(bookmark, ":")[:5], ":") }
 
+// On its first run, a program passes whatever its storage returns for a missing value. It must get the past, too.
+func firstRunWithoutBookmark(f *fixture) {
+	network := f.startStaking()
+	f.mineDeposits(network, 1)
+	f.mineDeposits(network, 1)
+	f.open(network.URLs...)
+
+	for _, topic := range topics {
+		for _, c := range []struct {
+			request request
+			want    uint64
+		}{
+			{request{}, 1},
+			{request{Nulls: true}, 1},
+			{request{EmptyBookmark: true}, 1},
+			{request{EmptyBookmark: true, From: 2}, 2},
+		} {
+			c.request.Op, c.request.Topic = "first", topic
+			c.request.EndsAtHeight = true // or a loop that has skipped the items would wait forever
+			if got := f.expect(committed, c.request)[0].Height; got != c.want {
+				f.Errorf("%+v: the first item is in block %d, want %d", c.request, got, c.want)
+			}
+		}
+	}
+}
+
 // A program stops after each item, and at the end of each block. All clients must write the same bookmarks.
 func resumeAtEachItem(f *fixture) {
 	const blocks, itemsPerBlock = 2, 3

@@ -71,6 +71,7 @@ var situations = []struct {
 	{name: "revert before resolve", run: resolveAcrossRevert, except: alwaysWaits},
 	{name: "revert under a follower", run: revertUnderFollower, except: oneCall},
 
+	{name: "bookmark: none yet", run: firstRunWithoutBookmark, except: librariesOnly},
 	{name: "bookmark: each item once", run: resumeAtEachItem, except: librariesOnly},
 	{name: "bookmark: revert and reset", run: resumeOnOtherChain, except: librariesOnly},
 	{name: "bookmark: of a release", run: resumeAtReleasedBookmarks, except: librariesOnly},

@@ -99,9 +99,15 @@ export interface Bookmarked {
 export interface FollowOptions {
   /** Only the records of this account. */
   account?: string;
-  /** The first height, from 1. By default, the next one: the loop sees all that this client sends after it began. */
+  /**
+   * The first height. With the option bookmark, the default is 1. Otherwise it is the next height, and the loop sees
+   * all that this client sends after it began.
+   */
   from?: number;
-  /** Resumes a loop, or throws ResetError if its block is gone. Unless empty, it overrides from and after. */
+  /**
+   * Resumes a loop, or throws ResetError if its block is gone. It overrides from and after. If it is undefined, null
+   * or empty, as on a first run, the loop begins at one of those, or else at height 1.
+   */
   bookmark?: string;
   /** Instead of from: the last record that was processed. Unlike a bookmark, it does not reveal a revert. */
   after?: { height: number; index: number };

@@ -12,8 +12,9 @@ const requested = [];
 
 const nullsFor = (...names) => Object.fromEntries(names.map((name) => [name, null]));
 
-async function first({ topic, from = 1, bookmark, validator, endsAtHeight, atNextBlock, nulls }) {
-  const options = { from: atNextBlock ? undefined : from, bookmark, ...(validator && { validator }) };
+async function first({ topic, from, bookmark, emptyBookmark, validator, endsAtHeight, atNextBlock, nulls }) {
+  const options = atNextBlock ? {} : { from, bookmark: emptyBookmark ? "" : bookmark };
+  if (validator) options.validator = validator;
   if (nulls) Object.assign(options, nullsFor("account", "after", "bookmark", "onheight", "onwait", "signal"));
 
   let reported;

@@ -33,6 +33,8 @@ class Adapter:
         options = {name: request[name] for name in ("bookmark", "validator") if name in request}
         if "from" in request:
             options["start"] = request["from"]
+        if request.get("emptyBookmark"):
+            options["bookmark"] = ""
         if request.get("nulls"):
             options = dict.fromkeys(["account", "start", "after", "bookmark", "on_height", "timeout"])
         if request.get("endsAtHeight"):
