@@ -41,6 +41,9 @@ export function keepUnowned(fixture) {
   });
 }
 
+/** All fixtures that attach to the surrounding posnet up revert the same chain. */
+const turnsOfUp = new Turns();
+
 /** What must be closed at the end of a test. It exists before the network is ready, because the test can end first. */
 export class Fixture {
   /** @type {Set<{ close(): void }>} Clients and waits. */
@@ -51,12 +54,12 @@ export class Fixture {
   hasTurns = false;
   /** @type {{ urls: string[], id: Promise<string | undefined> } | undefined} Another program can reset that network. */
   #attached;
-  turns = new Turns();
   flows = new Flows();
 
   /** @param {OwnNodes | AttachedNodes} nodes */
   constructor(nodes) {
     this.nodes = nodes;
+    this.turns = nodes instanceof AttachedNodes && nodes.program.host ? turnsOfUp : new Turns();
   }
 
   /**

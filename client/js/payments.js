@@ -5,6 +5,7 @@
 // out. Code that another test has started may call again later, because it can be the application under test.
 /** @import { Network } from "posnet-client" */
 /** @import { Flows } from "./flows.js" */
+/** @import { Turns } from "./runner.js" */
 import { setImmediate } from "node:timers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ResetError } from "posnet-client";
@@ -36,6 +37,9 @@ const leftoverWarning = "code that began before the last revert still pays: " +
 /** Ends the calls of a client together with the test that has made them. */
 export class CallGuard {
   #flows;
+  #turns;
+  /** @type {number[]} The first epoch of each running test that has called use, innermost last. */
+  #testEpochs = [];
   #endedTests = 0;
   /** @type {Map<Promise<unknown>, Refusal>} */
   #reverts = new Map();
@@ -45,9 +49,13 @@ export class CallGuard {
   /** Mocha reveals no timeout, so the guard can only warn. */
   #warnsOfLeftovers = isInMocha();
 
-  /** @param {Flows} flows */
-  constructor(flows) {
+  /**
+   * @param {Flows} flows
+   * @param {Turns} [turns] if they end with a revert
+   */
+  constructor(flows, turns) {
     this.#flows = flows;
+    this.#turns = turns;
   }
 
   /** @param {Network} client */
@@ -69,8 +77,24 @@ export class CallGuard {
     if (this.#flows.isAbandoned(this.#flows.current)) throw newEndedError();
   }
 
+  /** Is like checkCaller, and also throws if the revert after a concurrent test would undo the caller's change. */
+  checkChange() {
+    this.checkCaller();
+    this.#checkTurn();
+  }
+
+  #checkTurn() {
+    this.#turns?.checkCaller(!this.#testEpochs.some((epoch) => epoch <= this.#flows.current));
+  }
+
+  /** @param {number} epoch */
+  beginTest(epoch) {
+    this.#testEpochs.push(epoch);
+  }
+
   /** Makes the running payments throw instead of returning their outcome. */
   endTest() {
+    this.#testEpochs.pop();
     this.#endedTests++;
   }
 
@@ -109,8 +133,19 @@ export class CallGuard {
 
     if (this.#warnsOfLeftovers && this.#flows.precedes(this.#epochOfLastRevert)) warnOnce(leftoverWarning);
 
+    // A concurrent test can also begin its turn while the payment waits for its block.
+    const beginInTurn = async () => {
+      this.#checkTurn();
+      const epoch = this.#flows.current;
+      const outcome = await begin();
+
+      this.#flows.enter(epoch); // see #call
+      this.#checkTurn();
+      return outcome;
+    };
+
     const endedBefore = this.#endedTests;
-    return this.#call(begin, () => this.#endedTests > endedBefore);
+    return this.#call(beginInTurn, () => this.#endedTests > endedBefore);
   }
 
   /**

@@ -159,6 +159,26 @@ function noteSubtests(test) {
   Reflect.get(test, "beforeEach")?.call(test, (/** @type {TestContext} */ subtest) => void subtests.add(subtest));
 }
 
+/**
+ * Reports whether the calling code belongs to a running test or suite of node:test that is unrelated to a test.
+ * @param {TestContext} test
+ */
+function isCallerUnrelated(test) {
+  const caller = loadNodeTest().getTestContext();
+  if (!caller || isFile(caller)) return false;
+
+  // Code of one that has ended can be the application under test.
+  const isRunning = !caller.passed && !caller.error && !hasEnded(caller);
+  return isRunning && !isWithin(test, caller) && !isWithin(caller, test);
+}
+
+/**
+ * Reports whether a beforeAll hook runs in a file or suite of Vitest.
+ * @param {{ result?: { hooks?: { beforeAll?: string } }, tasks?: object[] }} task
+ * @returns {boolean}
+ */
+const isPreparing = ({ result, tasks = [] }) => result?.hooks?.beforeAll === "run" || tasks.some(isPreparing);
+
 /** @typedef {(hasFailed: boolean) => Promise<void>} EndTurn */
 
 /** One attempt of a test to use the network. It exists while the test waits, because the test can end first. */
@@ -172,9 +192,13 @@ class Turn {
   /** @type {Promise<void>} */
   ended = new Promise((resolve) => (this.#release = resolve));
 
-  /** @param {TestContext} test */
-  constructor(test) {
+  /**
+   * @param {TestContext} test
+   * @param {object} owner
+   */
+  constructor(test, owner) {
     this.test = test;
+    this.owner = owner;
   }
 
   /** @param {EndTurn} finish */
@@ -190,7 +214,10 @@ class Turn {
   }
 }
 
-/** Lets concurrent tests use a network one after the other. A subtest takes its turn within that of its parent. */
+/**
+ * Lets concurrent tests use a network one after the other. A subtest takes its turn within that of its parent.
+ * Several fixtures can attach to one network, so each turn has one of them as its owner.
+ */
 export class Turns {
   /** @type {Turn[]} Those that have begun, innermost last. */
   #turns = [];
@@ -198,25 +225,30 @@ export class Turns {
   /**
    * Waits for the turn of a test, and begins it.
    * @param {TestContext} test
+   * @param {object} owner
    * @param {() => Promise<EndTurn>} begin
    */
-  async take(test, begin) {
+  async take(test, owner, begin) {
     if (hasEnded(test)) throw new Error("the test has already ended");
 
-    const turn = new Turn(test);
+    const turn = new Turn(test, owner);
     atEnd(test, (hasFailed) => turn.end(hasFailed), { isLast: true });
 
     for (let last; (last = this.#turns.at(-1)) && (last.isOver || !isWithin(test, last.test));) await last.ended;
     if (turn.isOver || hasEnded(test)) throw new Error("the test has ended while it waited for the shared network");
 
-    const holder = this.#turns.at(-1)?.test;
-    if (holder && identify(holder) === identify(test)) return;
+    const isOfTest = (/** @type {Turn} */ other) => identify(other.test) === identify(test);
+    if (this.#turns.some((other) => isOfTest(other) && other.owner === owner)) return;
+    const holder = this.#turns.findLast((other) => !isOfTest(other))?.test;
 
     noteSubtests(test);
     const begun = begin();
     turn.onEnd(async (hasFailed) => {
       try {
-        await this.#turns[this.#turns.indexOf(turn) + 1]?.ended; // of a subtest that was canceled
+        // The inner turn is that of a canceled subtest, or that of this test with another owner.
+        const inner = this.#turns[this.#turns.indexOf(turn) + 1];
+        if (inner && isOfTest(inner)) inner.end(hasFailed).catch(() => {}); // its own hook follows, and reports errors
+        await inner?.ended;
         await begun.then((end) => end(hasFailed), () => {}); // the caller has that error
       } finally {
         this.#turns = this.#turns.filter((other) => other !== turn);
@@ -232,8 +264,30 @@ export class Turns {
     await begun;
   }
 
-  /** Ends the open turns before their network closes. An attached one outlasts the tests, so it must still go back. */
-  async endAll() {
-    await Promise.all(this.#turns.map((turn) => turn.end(false)));
+  /**
+   * Throws if the caller runs concurrently with the test whose turn it is. The revert after that test would undo its
+   * change. It cannot wait instead, because the test may be waiting for it.
+   * @param {boolean} predatesTurn Vitest reveals no caller. While a suite prepares, older code counts as its hook.
+   */
+  checkCaller(predatesTurn) {
+    const test = this.#turns.at(-1)?.test;
+    if (!test) return;
+
+    const isConcurrent = "onTestFinished" in test
+      ? predatesTurn && isPreparing(Reflect.get(test.task, "file") ?? {})
+      : isCallerUnrelated(test);
+    if (!isConcurrent) return;
+
+    const name = JSON.stringify(Reflect.get(identify(test), "name"));
+    throw new Error(`the concurrent test ${name} has the network, and its revert would undo this change: ` +
+      "make the change after use, as in beforeEach, or run the suites one at a time");
+  }
+
+  /**
+   * Ends the open turns of an owner before it closes. An attached network outlasts the tests, so it must still go back.
+   * @param {object} owner
+   */
+  async endAll(owner) {
+    await Promise.all(this.#turns.filter((turn) => turn.owner === owner).map((turn) => turn.end(false)));
   }
 }

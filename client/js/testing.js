@@ -35,7 +35,7 @@ class TestNetwork {
   constructor(fixture, info) {
     this.#fixture = fixture;
     this.#devAccounts = info.devAccounts ?? 0;
-    this.#guard = new CallGuard(fixture.flows);
+    this.#guard = new CallGuard(fixture.flows, this.canRevert ? fixture.turns : undefined);
 
     this.urls = info.nodes.map((node) => node.url);
     this.validators = info.nodes.map((node) => node.name).filter(Boolean); // POSNET_URLS can come without names
@@ -69,7 +69,7 @@ class TestNetwork {
   async mine(blocks) {
     blocks ??= 1;
     checkInteger("blocks", blocks, 1);
-    this.#guard.checkCaller();
+    this.#guard.checkChange();
 
     return this.#track(async (signal) => {
       const output = await this.#fixture.run(signal, ["mine", String(blocks), "--output=json"]);
@@ -196,7 +196,7 @@ class TestNetwork {
   async revert(checkpoint) {
     this.#checkAllowed("revert");
     const name = checkpointName(checkpoint);
-    this.#guard.checkCaller();
+    this.#guard.checkChange();
     if (!this.#hasCheckpoint(name)) return this.#goBack(name);
 
     const test = readJestTest();
@@ -229,7 +229,7 @@ class TestNetwork {
   async use(test) {
     if (!isTest(test)) throw new TypeError("use needs a test's context: without one, call checkpoint and revert");
 
-    await this.#fixture.turns.take(test, () => this.#beginTurn(test));
+    await this.#fixture.turns.take(test, this.#fixture, () => this.#beginTurn(test));
   }
 
   /**
@@ -252,6 +252,7 @@ class TestNetwork {
     const saved = new Set();
     this.#savedByTests.push(saved);
     const epoch = flows.advance();
+    this.#guard.beginTest(epoch);
 
     return async (hasFailed) => {
       this.#savedByTests.pop();
@@ -287,7 +288,7 @@ class TestNetwork {
    * @param {() => Promise<void>} [conclude]
    */
   #change(args, conclude) {
-    this.#guard.checkCaller();
+    this.#guard.checkChange();
 
     return this.#track(async (signal) => {
       const output = await this.#control(args);
@@ -390,7 +391,7 @@ export async function startNetwork(test, givenOptions) {
   /** @param {boolean} hasFailed */
   async function finish(hasFailed) {
     if (hasFailed && network) await fixture.printLogs();
-    await fixture.turns.endAll().finally(() => fixture.close());
+    await fixture.turns.endAll(fixture).finally(() => fixture.close());
   }
 
   try {

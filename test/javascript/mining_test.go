@@ -91,6 +91,15 @@ func TestAttachedSuitesEndAsTheyBegan(t *testing.T) {
 	}
 }
 
+func TestConcurrentSuites(t *testing.T) {
+	suitetest.FullOnly(t, "two test runners")
+	t.Parallel()
+
+	for _, r := range []runner{nodeTest, vitest} {
+		r.expectPassed(t, mustRun(t, newRunnerDirectory(t), nil, underUp("single", r.command("concurrent.test.js")...)...), 8)
+	}
+}
+
 func TestBetweenTurns(t *testing.T) {
 	suitetest.FullOnly(t, "the npm package with several networks")
 	t.Parallel()
