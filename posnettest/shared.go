@@ -22,6 +22,10 @@ type Shared struct {
 	turns    *turnQueue
 }
 
+// turnsOfUp has the turns of all suites that attach to the surrounding posnet up. To wait for one would not help, because
+// each suite reverts to its own prepared chain, which can lack the preparation of another.
+var turnsOfUp = newTurnQueue(0)
+
 // StartShared starts a network without a test, as in TestMain. Then it calls prepare, unless that is nil. If a method of
 // the Network fails there, StartShared returns the error. The network ends with Close, or with the test program.
 func StartShared(prepare func(*Network) error, with ...Option) (*Shared, error) {
@@ -98,6 +102,13 @@ func (s *Shared) Use(t testing.TB) *Network {
 	isNested, err := s.turns.take(t)
 	if err != nil {
 		t.Fatalf("posnettest: %v", err)
+	}
+
+	if s.suite != nil {
+		if err := turnsOfUp.takeNow(t); err != nil {
+			t.Fatalf("posnettest: %v through another StartShared, and their reverts would undo each other's payments: "+
+				"let both tests use one Shared, or remove t.Parallel", err)
+		}
 	}
 
 	n := newNetwork(t, s.nodes)

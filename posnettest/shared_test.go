@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/posnet/posnet/client"
@@ -111,6 +112,51 @@ func TestSharedNetworkUnderUp(t *testing.T) {
 	if !strings.HasSuffix("\n"+strings.TrimSpace(balance), "\n0") {
 		t.Errorf("the preparation has stayed in the chain: %s", balance)
 	}
+}
+
+func TestTwoAttachedSuites(t *testing.T) {
+	t.Parallel()
+
+	if os.Getenv("POSNET_UP") == "" {
+		var posnet programtest.Program
+		posnet.MustRun(t, "up", "--dir", t.TempDir(), "--api-port=0", "--p2p-port=0", "--console-port=0", "--metrics-port=0",
+			"--sample=single", "--", os.Args[0], "-test.run=^TestTwoAttachedSuites$")
+		return
+	}
+
+	var suites [2]*posnettest.Shared
+	for i := range suites {
+		suites[i] = must(posnettest.StartShared(nil, posnettest.Attach()))(t)
+		t.Cleanup(func() { check(t, suites[i].Close()) })
+	}
+
+	paid, tried := make(chan struct{}), make(chan struct{})
+	var concurrent sync.WaitGroup
+	concurrent.Go(func() {
+		t.Run("has the turn", func(t *testing.T) {
+			shop := client.AccountOf("shop")
+			n := suites[0].Use(t)
+			_, err := n.Client.Mint(t.Context(), shop, 50)
+			close(paid)
+			check(t, err)
+
+			<-tried
+			if got := must(n.Client.Balance(t.Context(), shop))(t).Balance; got != 50 {
+				t.Errorf("the shop has %d of its 50 tokens", got)
+			}
+		})
+	})
+
+	<-paid
+	t.Run("overlaps", func(t *testing.T) {
+		if r := record(t, func(t testing.TB) { suites[1].Use(t) }); !r.failed {
+			t.Error("the other suite has got the network, too")
+		}
+	})
+	close(tried)
+	concurrent.Wait()
+
+	t.Run("follows", func(t *testing.T) { suites[1].Use(t) })
 }
 
 func TestFailedPreparation(t *testing.T) {

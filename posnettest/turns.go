@@ -72,6 +72,24 @@ func (q *turnQueue) take(t testing.TB) (isNested bool, err error) {
 	return len(q.holders) > 1, nil
 }
 
+// takeNow is like take, but fails instead of waiting.
+func (q *turnQueue) takeNow(t testing.TB) error {
+	own := &turn{lineage: lineageOf(t)}
+
+	q.mu.Lock()
+	defer q.mu.Unlock()
+
+	for _, holder := range q.holders {
+		if !own.isWithin(holder.lineage) {
+			return fmt.Errorf("%s uses the network at the same time", holder.name)
+		}
+	}
+
+	q.holders = append(q.holders, own)
+	t.Cleanup(func() { q.end(own) })
+	return nil
+}
+
 // awaitChange releases the mutex until a turn has ended.
 func (q *turnQueue) awaitChange() error {
 	changed, start := q.changed, time.Now()
