@@ -200,6 +200,50 @@ func TestFailedBatchPaysOnce(t *testing.T) {
 	}
 }
 
+// The node accepts a batch, but responds with 503 from then on, so that no retry can correct a false outcome.
+func TestAcceptedBatchIsNeverDropped(t *testing.T) {
+	t.Parallel()
+	network, urls := startNodes(t, 1, "false")
+	node := network.Nodes[0].Backend()
+
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+
+	var merges, pooled, failures int
+	n := connect(t, startRelay(t, urls[0], func(op message.Op, r *message.Response) {
+		isBatch := false
+		if op == message.OpMerge {
+			merges++
+			slowly(merges, r)
+
+			size := node.PoolSize().Records
+			isBatch, pooled = size > pooled+1, size
+		}
+
+		if isBatch || failures > 0 {
+			r.Status = message.StatusServiceUnavailable
+			failures++
+		}
+		if failures > 2 { // the calls have tried again
+			cancel()
+		}
+	}).url)
+
+	payments := newPayments(50)
+	sendAll(ctx, n.Submit, payments)
+	if ctx.Err() == nil {
+		t.Fatal("no merge had several records")
+	}
+
+	for i, p := range payments {
+		for _, pending := range p.signed {
+			if _, err := node.Record(t.Context(), pending.Record.ID()); err == nil && p.State == client.Dropped {
+				t.Errorf("call %d is dropped, but the node has its record: %s", i, p.Reason)
+			}
+		}
+	}
+}
+
 // The call ends while its merge is in flight.
 func TestCanceledCallKeepsItsNonce(t *testing.T) {
 	t.Parallel()
