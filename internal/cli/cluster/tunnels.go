@@ -46,17 +46,36 @@ func (t *tunnels) open(nodes []v1alpha1.TestedNode) ([]test.Node, error) {
 
 	var local []test.Node
 	for _, n := range nodes {
-		listener, err := net.Listen("tcp", "127.0.0.1:0")
+		pod := "pod/" + podName(t.cluster.network, n.Name)
+
+		// Errors are expected while a test stops the pod. The first one also reveals a missing permission.
+		var once sync.Once
+		warn := func(err error) { once.Do(func() { fmt.Fprintf(t.errs, "Warning: %s: %v\n", pod, err) }) }
+
+		url, err := t.listen(pod, warn, func() func() { return t.onConnect(n.Name) })
 		if err != nil {
 			return nil, err
 		}
-		context.AfterFunc(t.ctx, func() { listener.Close() })
+		ownURL, err := t.listen(pod, warn, func() func() { return func() {} })
+		if err != nil {
+			return nil, err
+		}
 
-		t.wg.Go(func() { t.serve(listener, n.Name) })
-		url := "ws://" + listener.Addr().String() + "/ws"
-		local = append(local, test.Node{Name: n.Name, URL: url, Stake: uint64(n.Stake)})
+		local = append(local, test.Node{Name: n.Name, URL: url, OwnURL: ownURL, Stake: uint64(n.Stake)})
 	}
 	return local, nil
+}
+
+// listen opens a local port for a pod.
+func (t *tunnels) listen(pod string, warn func(error), onConnect func() (onClose func())) (url string, err error) {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		return "", err
+	}
+	context.AfterFunc(t.ctx, func() { listener.Close() })
+
+	t.wg.Go(func() { t.serve(listener, pod, warn, onConnect) })
+	return "ws://" + listener.Addr().String() + "/ws", nil
 }
 
 // forwarder is one kubectl port-forward.
@@ -66,14 +85,7 @@ type forwarder struct {
 	address string        // set before it has settled; empty: it has failed
 }
 
-func (t *tunnels) serve(listener net.Listener, node string) {
-	pod := "pod/" + podName(t.cluster.network, node)
-	onConnect := func() func() { return t.onConnect(node) }
-
-	// Errors are expected while a test stops the pod. The first one also reveals a missing permission.
-	var once sync.Once
-	warn := func(err error) { once.Do(func() { fmt.Fprintf(t.errs, "Warning: %s: %v\n", pod, err) }) }
-
+func (t *tunnels) serve(listener net.Listener, pod string, warn func(error), onConnect func() (onClose func())) {
 	var current *forwarder
 	for {
 		client, err := listener.Accept()

@@ -16,6 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/basics/pause"
 	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/basics/redact"
 	"github.com/posnet/posnet/internal/basics/shell"
@@ -68,6 +69,7 @@ type CommandCheck struct {
 	record   testreport.Command
 	check    v1alpha1.TestCheck
 	exitCode int // 0 also if it was stopped
+	arrivals arrivals
 
 	recordsErr error // why the report lacks some records of the command
 }
@@ -195,8 +197,9 @@ func (c *CommandCheck) Start(ctx context.Context, nodes []Node) {
 	}
 
 	command := exec.Command(c.flags.Command[0], c.flags.Command[1:]...)
+	steadiest := steadiestNode(nodes, c.run.Test.Spec.Steps)
 	command.Env = append(os.Environ(),
-		"POSNET_URL="+steadiestNode(nodes, c.run.Test.Spec.Steps).URL, "POSNET_URLS="+strings.Join(urls, ","),
+		"POSNET_URL="+steadiest.URL, "POSNET_URLS="+strings.Join(urls, ","),
 		"POSNET_VALIDATORS="+strings.Join(names, ","))
 	command.Env = append(command.Env, admin.TestDirEnv+"="+c.networkDir)
 
@@ -204,13 +207,17 @@ func (c *CommandCheck) Start(ctx context.Context, nodes []Node) {
 	ctx, c.stop = context.WithCancelCause(ctx)
 	c.ready = make(chan struct{})
 	c.done = make(chan struct{})
-	go c.execute(ctx, command)
+	go c.execute(ctx, command, steadiest)
 }
 
-func (c *CommandCheck) execute(ctx context.Context, command *exec.Cmd) {
+func (c *CommandCheck) execute(ctx context.Context, command *exec.Cmd, steadiest Node) {
 	defer close(c.done)
+
+	var watching sync.WaitGroup
+	defer watching.Wait()
 	ctx, cancel := context.WithTimeoutCause(ctx, c.timeout, errCommandTimeout)
 	defer cancel()
+	watching.Go(func() { c.watchArrivals(ctx, steadiest) })
 
 	setReady := sync.OnceFunc(func() { close(c.ready) })
 	transcript := &usercommand.Transcript{
@@ -232,6 +239,18 @@ func (c *CommandCheck) execute(ctx context.Context, command *exec.Cmd) {
 	c.record.Output = transcript.Finish()
 
 	c.recordExit(code, err, context.Cause(ctx))
+}
+
+// watchArrivals begins at the first connection of the command, which can have no records before that.
+func (c *CommandCheck) watchArrivals(ctx context.Context, node Node) {
+	c.arrivals = arrivals{}
+
+	for c.contacts.isEmpty() {
+		if !pause.For(ctx, contactResolution) {
+			return
+		}
+	}
+	c.arrivals.watch(ctx, node.OwnURL)
 }
 
 // AwaitReady waits until the started command has printed its --ready-line. If it ends without that line, the test
@@ -292,7 +311,7 @@ func (c *CommandCheck) Collect(ctx context.Context) {
 
 	t := c.run.Test
 	lifetime := period{c.clock.convert(c.record.Start), c.clock.convert(c.record.End)}
-	reader := newRecordReader(&t.Spec, slices.Concat(c.earlierSteps, t.Status.Steps), lifetime, &c.clock)
+	reader := newRecordReader(&t.Spec, slices.Concat(c.earlierSteps, t.Status.Steps), lifetime, &c.clock, c.arrivals)
 
 	c.recordsErr = reader.read(ctx, mostAdvancedNode(c.nodes, t).URL, cmp.Or(c.begin, lifetime.start))
 	c.record.Records = reader.records

@@ -216,7 +216,7 @@ func nodesOf(network *supervisor.Supervisor) []Node {
 
 	var nodes []Node
 	for _, v := range network.State().Nodes {
-		nodes = append(nodes, Node{Name: v.Name, URL: v.URL(), Stake: stakes[v.Name]})
+		nodes = append(nodes, Node{Name: v.Name, URL: v.URL(), OwnURL: v.Address, Stake: stakes[v.Name]})
 	}
 	return nodes
 }

@@ -13,6 +13,8 @@ import (
 type Node struct {
 	Name, URL string
 	Stake     uint64
+	// OwnURL is for posnet. Its connections do not count as those of the command.
+	OwnURL string
 }
 
 // steadiestNode returns the node for a program that knows only one: the first that the fewest steps kill or cut off

@@ -36,6 +36,7 @@ type recordReader struct {
 	steps    []v1alpha1.TestStepStatus // of all rounds
 	lifetime period                    // of the command, on the clock of the runner
 	clock    *runnerClock
+	arrivals arrivals
 	own      *testRecords
 	names    recordNames
 
@@ -43,11 +44,11 @@ type recordReader struct {
 }
 
 func newRecordReader(
-	spec *v1alpha1.PosTestSpec, steps []v1alpha1.TestStepStatus, lifetime period, clock *runnerClock,
+	spec *v1alpha1.PosTestSpec, steps []v1alpha1.TestStepStatus, lifetime period, clock *runnerClock, seen arrivals,
 ) *recordReader {
 	names := newRecordNames()
 	return &recordReader{
-		steps: steps, lifetime: lifetime, clock: clock, names: names, own: newTestRecords(spec, steps, names),
+		steps: steps, lifetime: lifetime, clock: clock, arrivals: seen, names: names, own: newTestRecords(spec, steps, names),
 	}
 }
 
@@ -145,14 +146,14 @@ func (r *recordReader) addBlock(b *message.Block) error {
 	return nil
 }
 
-// sendTime returns the time in a record, which is the only trace of when it was sent. A client may sign any time, and
-// some add a random part of a second. So the time of the block replaces an impossible one.
+// sendTime returns when a record was first seen in the pool. Most records leave it too soon for that, and get the time
+// of their block.
 func (r *recordReader) sendTime(record *types.Record, blockTime time.Time) time.Time {
-	signed := r.clock.convert(record.Time.Std())
-	if signed.Before(r.lifetime.start) || signed.After(blockTime) {
-		return blockTime
+	local, wasSeen := r.arrivals[record.ID()]
+	if arrival := r.clock.convert(local); wasSeen && arrival.Before(blockTime) {
+		return arrival
 	}
-	return signed
+	return blockTime
 }
 
 // stepAt returns the quoted name of the step at a time, with its round from the second on; empty: none had begun.
