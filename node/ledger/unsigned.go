@@ -67,6 +67,10 @@ func (s *State) replayID(r *types.Record) unsignedID {
 	return newUnsignedID(r)
 }
 
+// HasUnsigned reports whether a block has included an unsigned record, even if that block is pruned. The state forgets
+// the record when it has expired.
+func (s *State) HasUnsigned(r *types.Record) bool { return s.appliedUnsigned.Has(s.replayID(r)) }
+
 // unsignedRate counts the unsigned records of all blocks whose header time is in the same second.
 type unsignedRate struct {
 	time  types.Time // of the newest header

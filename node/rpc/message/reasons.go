@@ -20,8 +20,7 @@ const (
 const (
 	// ReasonNonceConflict (400) means that another record has the nonce, or that it is too far ahead for the pool.
 	ReasonNonceConflict ErrorReason = "NonceConflict"
-	// ReasonTimeOutOfRange (400) means that the time of an unsigned record is too old or too far ahead, or that an
-	// equal record in a pruned block has used it.
+	// ReasonTimeOutOfRange (400) means that the time of an unsigned record is too old or too far ahead.
 	ReasonTimeOutOfRange ErrorReason = "TimeOutOfRange"
 	// ReasonUnknownOperation (404) means that the node does not have the operation. It may be too old.
 	ReasonUnknownOperation ErrorReason = "UnknownOperation"
