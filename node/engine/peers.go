@@ -72,9 +72,11 @@ func (e *Engine) recoverDropped() {
 	}
 }
 
-// SetPeers replaces the configured peers, which double-sign protection and state sync wait for.
+// SetPeers replaces the configured peers, which double-sign protection and state sync wait for. They also share the
+// times of unsigned records.
 func (e *Engine) SetPeers(list []config.Peer) {
 	keys := peerKeys(list)
+	e.admission.UnsignedTimes.SetPeers(keys)
 	e.enqueueCall(func() {
 		e.voting.SetPeers(keys)
 		e.stateSync.Configured = keys

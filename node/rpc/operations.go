@@ -125,6 +125,11 @@ func runStatus(q *query) (any, error) {
 	if index := q.server.options.Index; index != nil {
 		status.Index = new(q.server.withBackfill(index.Status()))
 	}
+	if offer := q.server.options.OfferTime; offer != nil {
+		if t, ok := offer(); ok {
+			status.RecordTime = t.String()
+		}
+	}
 	return status, err
 }
 

@@ -46,6 +46,9 @@ type Options struct {
 	// NewSubmitter returns what one websocket calls instead of Backend.Submit, so that the node can
 	// tell its clients apart. It may be nil.
 	NewSubmitter func() func([]*types.Record) (<-chan error, error)
+	// OfferTime uses up a time for Status.RecordTime, if there is one. Only op status calls it, so that the node's own
+	// reads of the status have no effect. It may be nil.
+	OfferTime func() (types.Time, bool)
 	// GuestIdleTimeout is how long a guest may enter no reading. The default is 30 minutes, as on
 	// the line console.
 	GuestIdleTimeout time.Duration

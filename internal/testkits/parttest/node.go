@@ -86,7 +86,7 @@ func newNode(t *testing.T) *Node {
 		Pool: n.Pool, Verifier: types.RecordVerifier{Network: network, Authority: g.Authority},
 	}
 	n.Admission = admission.New(admission.Config{
-		Chain: n.Chain, Pool: n.Pool, Verifier: n.Verifier, Peers: n.Peers, Clock: n.Clock, Logger: n.Logger,
+		Self: Key("alice"), Chain: n.Chain, Pool: n.Pool, Verifier: n.Verifier, Peers: n.Peers, Clock: n.Clock, Logger: n.Logger,
 		CheckLag:        func() error { return nil },
 		Gossip:          func(records []byte) { n.Broadcast(p2p.KindRecords, records) },
 		OnVerified:      func() {},

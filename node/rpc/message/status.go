@@ -91,8 +91,10 @@ type Status struct {
 	VolumeFull bool `json:"volumeFull,omitempty"`
 
 	// Time is the time that a block would get now: the node's clock, but not before the newest block or the genesis.
-	// Clients take the t of unsigned records from it.
 	Time Timestamp `json:"time,omitzero"`
+	// RecordTime is the t for one unsigned record, in seconds since 1970. Each response has another, so never use one twice.
+	// It is absent while requests have used up the times of the next second. Add a random fraction of a second to Time then.
+	RecordTime string `json:"recordTime,omitempty"`
 
 	// Archive is present if the node keeps all blocks.
 	Archive *ArchiveStatus `json:"archive,omitempty"`

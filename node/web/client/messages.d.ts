@@ -1110,9 +1110,11 @@ export interface Status {
   awaited?: string[];
   /** VolumeFull is true while the node stores no blocks for lack of space. */
   volumeFull?: boolean;
-  /** Time is the time that a block would get now: the node's clock, but not before the newest block or the genesis.
-   * Clients take the t of unsigned records from it. */
+  /** Time is the time that a block would get now: the node's clock, but not before the newest block or the genesis. */
   time?: string;
+  /** RecordTime is the t for one unsigned record, in seconds since 1970. Each response has another, so never use one twice.
+   * It is absent while requests have used up the times of the next second. Add a random fraction of a second to Time then. */
+  recordTime?: string;
   /** Archive is present if the node keeps all blocks. */
   archive?: {
     /** MissingTo is 0 unless the node is stranded. Then no connected peer has the blocks above the node's height up to
