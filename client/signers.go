@@ -7,7 +7,17 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// signerState is shared by the running submissions of one key. Unsigned records have the zero key.
+// unsignedQueues is how many unsigned records are made and sent at the same time. They need no order, but each needs a
+// status of its own. Without a limit, thousands of requests could wait for each other until they time out.
+const unsignedQueues = 64
+
+// queueID selects the calls that take turns: all of one key, or a part of those with unsigned records.
+type queueID struct {
+	key    types.PublicKey // zero for unsigned records
+	number uint32          // among the queues of unsigned records
+}
+
+// signerState is shared by the running submissions of one queue.
 type signerState struct {
 	users  atomic.Int32 // changes under signerTable.mu
 	poller *poller
@@ -32,42 +42,52 @@ const maxIdleKeys = 10_000
 
 // signerTable has the keys with running submissions, and the budgets of others.
 type signerTable struct {
+	unsignedCalls atomic.Uint32
+
 	mu    sync.Mutex
-	byKey map[types.PublicKey]*signerState
-	idle  map[types.PublicKey]budget // without it, each call in a loop of Submit would read the pool
+	byKey map[queueID]*signerState
+	idle  map[queueID]budget // without it, each call in a loop of Submit would read the pool
 }
 
-func (t *signerTable) join(n *Network, key types.PublicKey) *signerState {
+// chooseQueue returns the queue for a new call.
+func (t *signerTable) chooseQueue(key types.PublicKey, isSigned bool) queueID {
+	if isSigned {
+		return queueID{key: key}
+	}
+	return queueID{number: t.unsignedCalls.Add(1) % unsignedQueues}
+}
+
+func (t *signerTable) join(n *Network, id queueID) *signerState {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
 	if t.byKey == nil {
-		t.byKey = map[types.PublicKey]*signerState{}
-		t.idle = map[types.PublicKey]budget{}
+		t.byKey = map[queueID]*signerState{}
+		t.idle = map[queueID]budget{}
 	}
-	if t.byKey[key] == nil {
-		t.byKey[key] = &signerState{poller: newPoller(n, key), turn: make(semaphore, 1), budget: t.idle[key]}
-		delete(t.idle, key)
+	if t.byKey[id] == nil {
+		t.byKey[id] = &signerState{poller: newPoller(n, id.key), turn: make(semaphore, 1), budget: t.idle[id]}
+		delete(t.idle, id)
 	}
 
-	t.byKey[key].users.Add(1)
-	return t.byKey[key]
+	t.byKey[id].users.Add(1)
+	return t.byKey[id]
 }
 
-func (t *signerTable) leave(key types.PublicKey) {
+func (t *signerTable) leave(id queueID) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
-	s := t.byKey[key]
+	s := t.byKey[id]
 	if s.users.Add(-1) > 0 {
 		return
 	}
 
 	s.poller.stop()
-	delete(t.byKey, key)
+	delete(t.byKey, id)
 
 	if len(t.idle) == maxIdleKeys {
 		clear(t.idle) // each key then reads the pool once
 	}
-	t.idle[key] = s.trustedBudget()
+	t.idle[id] = s.trustedBudget()
 }

@@ -58,11 +58,11 @@ func (s *submission) submit(ctx context.Context) (retry bool, err error) {
 
 // keepSignerUntil keeps the state of the key after the call has ended. Otherwise the next call would not see the outbox.
 func (s *submission) keepSignerUntil(done <-chan struct{}) {
-	s.network.signers.join(s.network, s.signer)
+	s.network.signers.join(s.network, s.queue)
 
 	go func() {
 		<-done
-		s.network.signers.leave(s.signer)
+		s.network.signers.leave(s.queue)
 	}()
 }
 
