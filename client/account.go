@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"sync"
-	"time"
 
 	"github.com/posnet/posnet/node/types"
 )
@@ -42,13 +41,13 @@ func (a *Account) SyncNonce(ctx context.Context, c *Client) error {
 }
 
 // Sign sets a record's time, nonce and signature, and returns it. The record's sender, author,
-// session or authority must be the account's key.
+// session or authority must be the account's key. The time is a random one of the last ten seconds.
 func (a *Account) Sign(r *types.Record) *types.Record {
 	a.mu.Lock()
 	r.Nonce = a.nonce
 	a.nonce++
 	a.mu.Unlock()
-	r.Time = types.TimeOf(time.Now()).RoundUp()
+	r.Time = signedTime()
 	return r.Sign(a.network, a.key)
 }
 

@@ -199,7 +199,7 @@ func (s *submission) readAccount(ctx context.Context, c *connection) error {
 
 	status, err := c.Status(ctx)
 	if err == nil {
-		s.template.Time = unsignedTime(status)
+		s.template.Time, err = unsignedTime(status)
 	}
 	return err
 }

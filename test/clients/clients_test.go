@@ -116,6 +116,9 @@ var situations = []struct {
 	{name: "times: stored records of a release", run: resolveReleasedPayments},
 	{name: "times: resolve with a wrong signature", run: resolveWithWrongSignature},
 	{name: "times: equal mints with late responses", run: equalMintsWithLateResponses},
+	{name: "times: a node hands out those of mints", run: mintsUseOfferedTimes},
+	{name: "times: those of signed records are scattered", run: signedTimesAreScattered},
+	{name: "times: equal payments of several programs", run: equalPaymentsOfPrograms},
 
 	{name: "clock behind", run: wrongClock{shift: 8 * time.Hour}.run},
 	{name: "clock ahead", run: wrongClock{shift: -8 * time.Hour}.run},

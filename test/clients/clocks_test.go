@@ -9,8 +9,8 @@ import (
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
-// statusTime matches the field of the status from which clients take the time of a mint.
-var statusTime = regexp.MustCompile(`,"time":"[^"]*"`)
+// statusTime matches the fields of the status from which clients take the time of a mint.
+var statusTime = regexp.MustCompile(`,"time":"[^"]*"(,"recordTime":"[^"]*")?`)
 
 // wrongClock is a situation in which the clock of the node is ahead of that of the client by shift.
 type wrongClock struct{ shift time.Duration }
@@ -40,7 +40,7 @@ func refusedTime(f *fixture) {
 		if !isShifted.Load() || !bytes.Contains(response, []byte(`"onlineStake":`)) {
 			return response
 		}
-		return statusTime.ReplaceAll(response, []byte(`,"time":"2100-01-01T00:00:00Z"`))
+		return statusTime.ReplaceAll(response, []byte(`,"time":"2100-01-01T00:00:00Z","recordTime":"4102444800"`))
 	}}
 	f.open(g.start(f.T, f.address()))
 

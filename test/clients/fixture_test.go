@@ -200,3 +200,11 @@ func (f *fixture) useShiftedNetwork(shift time.Duration) *shiftedClock {
 
 	return c
 }
+
+// withOtherProgram returns the same situation for a new program, which has not opened a client yet.
+func (f *fixture) withOtherProgram() *fixture {
+	other := *f
+	other.adapter = adapters[f.client](f.T)
+
+	return &other
+}

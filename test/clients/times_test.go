@@ -4,7 +4,10 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"regexp"
+	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -84,7 +87,7 @@ func resolveWithWrongSignature(f *fixture) {
 	f.expectIncome(7)
 }
 
-// Concurrent calls see the times of a node in any order. No step of a client's counter may make up for that.
+// The node offers no times, and calls see its clock in any order. No step of a client's counter may make up for that.
 func equalMintsWithLateResponses(f *fixture) {
 	const calls = 5
 	start := types.TimeOf(time.Now()).RoundUp().Add(time.Second)
@@ -104,4 +107,71 @@ func equalMintsWithLateResponses(f *fixture) {
 		f.expect(committed, f.mint(1))
 	}
 	f.expectIncome(calls)
+}
+
+// offeredTime matches the field of the status with which a node hands out the time of a mint.
+var offeredTime = regexp.MustCompile(`"recordTime":"([^"]*)"`)
+
+// Each mint has a time that a node has handed out. Any other could be that of another program.
+func mintsUseOfferedTimes(f *fixture) {
+	var offered sync.Map
+	g := &gateway{edit: func(response []byte) []byte {
+		if match := offeredTime.FindSubmatch(response); match != nil {
+			offered.Store(string(match[1]), true)
+		}
+		return response
+	}}
+	f.open(g.start(f.T, f.address()))
+
+	for range 2 {
+		for _, sent := range f.expect(committed, f.mint(1).times(4)) {
+			at := f.committedRecord(sent).Time
+			if _, ok := offered.LoadAndDelete(at.String()); !ok {
+				f.Errorf("no status has offered the time %s, or another mint has used it", at)
+			}
+		}
+	}
+	f.expectIncome(8)
+}
+
+// Programs with one key and one clock sign the same record if they read the same nonce, and choose the same time.
+func signedTimesAreScattered(f *fixture) {
+	const window = 10 * time.Second
+	f.open(f.address())
+
+	begin := time.Now()
+	r := f.transfer(1).times(12)
+	r.FrozenAt = new(begin.Unix())
+
+	var times []time.Time
+	for _, sent := range f.expect(committed, r) {
+		times = append(times, f.committedRecord(sent).Time.Std())
+	}
+
+	first, last := slices.MinFunc(times, time.Time.Compare), slices.MaxFunc(times, time.Time.Compare)
+	isRecent := first.After(begin.Add(-window-time.Second)) && last.Before(time.Now())
+	if !isRecent || last.Sub(first) < window/5 { // by chance, that fails in one of 20 million runs
+		f.Errorf("the calls began at %v, and their records have times from %v to %v", begin, first, last)
+	}
+}
+
+// Three programs use two nodes and one key. Their clocks stand still, if the client can have a fake one.
+func equalPaymentsOfPrograms(f *fixture) {
+	const programs, calls = 3, 5
+
+	all := []*fixture{f, f.withOtherProgram(), f.withOtherProgram()}
+	for i, program := range all {
+		program.open(f.network.Nodes[i%2].Addresses().API)
+	}
+
+	for _, r := range []request{f.mint(1), f.transfer(1)} {
+		r.FrozenAt = new(int64(0))
+
+		var running sync.WaitGroup
+		for _, program := range all {
+			running.Go(func() { program.expect(committed, r.times(calls)) })
+		}
+		running.Wait()
+	}
+	f.expectIncome(2 * programs * calls)
 }

@@ -3,12 +3,12 @@
 import { expandName, parseKey } from "./accounts.js";
 import { checkSignal, lowerHex, maxRequestBytes, timeoutError } from "./arguments.js";
 import { ConnectionError, RejectedError, isHeldByNonce, maxDelay, messageOf } from "./failover.js";
+import { fillNonce } from "./outbox.js";
 import {
   GENESIS, VerificationError, certifiedStake, draw, headerHash, isKeyed, isQuorum, networkId, placeOf, recordId,
   signRecord, verifyPath, verifyProof,
 } from "./protocol.js";
 import { isResultOf, parseFrame } from "./responses.js";
-import { fillNonce } from "./submission.js";
 import { newTransfer } from "./transfers.js";
 import { ValidatorSets, handoversBelow } from "./validatorsets.js";
 

@@ -8,6 +8,7 @@
 // fills it. To sign the later ones again would be unsafe: the versions that onpending has stored would stay valid.
 /** @import * as api from "./client.js" */
 import { hasStatus, pause } from "./failover.js";
+import { signRecord } from "./protocol.js";
 
 /** The records of one merge. With the largest data, they take 3.5 MB of the 4 MiB that a request may have. */
 const maxBatch = 400;
@@ -30,6 +31,23 @@ const nonceOf = (entry) => entry.record.nonce ?? 0;
 
 /** @param {Entry} entry */
 const isWithdrawn = (entry) => entry.signal.aborted || entry.hasFailed;
+
+/**
+ * Uses up a nonce with a reading, which moves no token and is valid without a balance.
+ * @param {api.Client} client
+ * @param {api.Key} key
+ * @param {number} nonce
+ * @param {string} networkId
+ */
+export async function fillNonce(client, key, nonce, networkId) {
+  const filler = signRecord({ type: "reading", author: key.account, bpm: 0, nonce }, key, networkId);
+
+  try {
+    await client.call("merge", { pool: [filler] });
+  } catch (error) {
+    if (!hasStatus(error, 400)) throw error; // otherwise another record has the nonce by now
+  }
+}
 
 export class Outbox {
   /** @type {unknown} The response 429 that holds up the records, if any. */

@@ -1,6 +1,7 @@
 // Encodings, signatures, draw and beacon of posnet, as docs/protocol.md specifies them.
 // It works without crypto.subtle, which needs https or localhost.
 import { lowerHex } from "./arguments.js";
+import { signedTime } from "./recordtime.js";
 import { Point, getPublicKey, hashes, sha256, sha512, sign, verify } from "./vendor.js";
 
 hashes.sha512 = sha512;
@@ -150,9 +151,9 @@ export const recordId = (record) => hex(hash(encodeRecord(record)));
 
 export const recordSignBytes = (record, network) => concat("posnet/record/v1", unhexAnyCase(network, 32), encodeUnsigned(record));
 
-/** Returns the record with time and signature. A record of milliseconds survives JSON numbers. */
+/** Returns the record with time and signature. A time of whole microseconds survives JSON numbers. */
 export function signRecord(record, key, network) {
-  const timed = { t: Date.now() / 1000, ...record };
+  const timed = { t: Number(signedTime()), ...record };
   return { ...timed, signature: hex(sign(recordSignBytes(timed, network), unhexAnyCase(key.secret, 32))) };
 }
 

@@ -14,6 +14,8 @@ const count = (value) => Number.isInteger(value) && Number(value) >= 0;
 const height = (value) => count(value) && value !== 0;
 /** @type {Check} */
 const time = (value) => text(value) && Date.parse(String(value)) >= 0;
+/** @type {Check} */
+const seconds = (value) => text(value) && /^\d{1,10}(\.\d{1,9})?$/.test(String(value));
 /** @type {(check: Check) => Check} */
 const optional = (check) => (value) => value === undefined || check(value);
 /** @type {(check: Check) => Check} */
@@ -41,7 +43,7 @@ const located = object({ height, index: count });
 const results = {
   status: object({
     networkId: text, height: count, oldest: count, headHash: text, onlineStake: count, totalStake: count,
-    params: object(), reverts: optional(count), time: optional(time),
+    params: object(), reverts: optional(count), time: optional(time), recordTime: optional(seconds),
   }),
   balance: object({ balance: count, nonce: count, pendingNonce: count, head: count }),
   merge: optional(object({ records: list(object({ id: text })) })),

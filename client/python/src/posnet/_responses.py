@@ -112,6 +112,7 @@ _RESULTS = {
         totalStake=_count,
         params=_object(),
         time=_optional(_parsed_by(parse_timestamp)),
+        recordTime=_optional(_parsed_by(re.compile(r"[0-9]{1,10}(\.[0-9]{1,9})?").fullmatch)),
         reverts=_optional(_count),
         halt=_optional(_object()),
         backfill=_optional(_object()),

@@ -9,7 +9,7 @@ from typing import TypeVar
 
 from ._accounts import Key
 from ._arguments import check_callback
-from ._clock import monotonic, record_time
+from ._clock import monotonic, signed_time, unsigned_time
 from ._errors import DroppedError, NotFoundError, NotYetError, PosnetError, RejectedError, UnknownOutcomeError
 from ._funds import check_funds
 from ._node import describe_progress, retry
@@ -22,8 +22,7 @@ from ._senders import lock_sender
 # Seconds that a record waits for a lower nonce, which may be on its way from another node.
 _GAP_TIMEOUT = 1
 
-# How often a mint is repeated with another time. The refused time may be from a node with another clock, or an equal
-# record in a pruned block may have used it.
+# How often a mint is repeated with another time. The refused time may be from a node with another clock.
 _MAX_TIME_REFUSALS = 3
 
 OnPending = Callable[[JSON], object]
@@ -146,12 +145,12 @@ class Submission:
             if reserves_tokens:
                 sender.pooled_costs[nonce] = 0 if self._template.get("receiver") == key.account else cost
 
-            record = {**self._template, "t": record_time(self._status), "nonce": nonce}
+            record = {**self._template, "t": signed_time(self._status), "nonce": nonce}
             self._merge_new(sign(record, key, self._node.network_id), height)
 
     def _submit_unsigned(self) -> None:
         while True:
-            record = {**self._template, "t": record_time(self._status)}
+            record = {**self._template, "t": unsigned_time(self._status)}
             try:
                 self._merge_new(record, self._node.height)
                 return
@@ -286,7 +285,7 @@ class Submission:
             "author": key.account,
             "bpm": 0,
             "nonce": nonce,
-            "t": record_time(self._status),
+            "t": signed_time(self._status),
         }
         try:
             self._merge(sign(reading, key, self._node.network_id))
