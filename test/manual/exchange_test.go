@@ -165,7 +165,7 @@ func (x *exchanger) compare(request string, shown, response []byte) {
 }
 
 // variable matches strings that differ between networks.
-var variable = regexp.MustCompile(`^([0-9a-f]{64,}|\d{4}-\d\d-\d\dT.*Z|127\.0\.0\.1:\d+|\d+\.\d{9})$`)
+var variable = regexp.MustCompile(`^([0-9a-f]{64,}|\d{4}-\d\d-\d\dT.*Z|127\.0\.0\.1:\d+|\d+\.\d{9}|\d{10}(\.\d+)?)$`)
 
 func (x *exchanger) compareValues(request, path string, want, got any) {
 	mismatch := func() {
