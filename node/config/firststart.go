@@ -1,9 +1,6 @@
 package config
 
 import (
-	"errors"
-	"io/fs"
-	"path/filepath"
 	"slices"
 
 	"github.com/posnet/posnet/node/types"
@@ -23,29 +20,10 @@ type FirstStart struct {
 // Encode returns indented JSON.
 func (s FirstStart) Encode() []byte { return encode(s) }
 
-// PeersDir returns the directory of the peers file, or else of the configuration file.
-func (f *File) PeersDir() string {
-	dir := filepath.Dir(f.initial.PeersFile)
-	if filepath.IsAbs(dir) {
-		return dir
-	}
-	return filepath.Join(filepath.Dir(f.path), dir)
-}
-
 // IsFirstStart reads the FirstStartFile and reports whether it lists a key. A missing file lists none.
 func (f *File) IsFirstStart(key types.PublicKey) (bool, error) {
-	path := filepath.Join(f.PeersDir(), FirstStartFile)
-
-	data, err := read(path, "first start")
-	if errors.Is(err, fs.ErrNotExist) {
-		return false, nil
-	}
+	list, err := readOptional[FirstStart](f, FirstStartFile, "first start")
 	if err != nil {
-		return false, err
-	}
-
-	var list FirstStart
-	if err := decode(data, path, "first start", &list); err != nil {
 		return false, err
 	}
 	return slices.Contains(list.Keys, key), nil

@@ -50,7 +50,7 @@ const maxIdentityBytes = 4 << 10
 // without changing anything if the directory belongs to another network, validator or program, is
 // in use, or is corrupt. It migrates the directory of an earlier release. logger can be nil.
 func Open(dir string, id Identity, logger *slog.Logger) (*Data, error) {
-	return OpenFS(failpoint.FileSystem(hostFS{FS: vfs.Default}), dir, id, logger)
+	return OpenWith(dir, id, Options{Logger: logger})
 }
 
 // OpenDisposable is like Open, but omits fsync. It is only for a network that is deleted with its test.
@@ -58,11 +58,29 @@ func Open(dir string, id Identity, logger *slog.Logger) (*Data, error) {
 // The data survives the kill of the process, because each write still reaches the operating system before its call
 // returns. After a power failure, it can be corrupt, or lack a vote that was sent.
 func OpenDisposable(dir string, id Identity, logger *slog.Logger) (*Data, error) {
-	return OpenFS(failpoint.FileSystem(hostFS{FS: vfs.Default, omitsSyncs: true}), dir, id, logger)
+	return OpenWith(dir, id, Options{Logger: logger, IsDisposable: true})
+}
+
+// Options are those of OpenWith.
+type Options struct {
+	Logger       *slog.Logger // can be nil
+	IsDisposable bool         // see OpenDisposable
+	// Bound limits the space that Store.Volume reports, in bytes, unless it is diskspace.NoBound. The store rejects no write
+	// for it, and also opens if it is larger.
+	Bound uint64
+}
+
+// OpenWith is like Open.
+func OpenWith(dir string, id Identity, o Options) (*Data, error) {
+	return openFS(failpoint.FileSystem(hostFS{FS: vfs.Default, omitsSyncs: o.IsDisposable}), dir, id, newSizeBound(o.Bound), o.Logger)
 }
 
 // OpenFS is Open on any file system, for tests.
 func OpenFS(disk vfs.FS, dir string, id Identity, logger *slog.Logger) (*Data, error) {
+	return openFS(disk, dir, id, &sizeBound{}, logger)
+}
+
+func openFS(disk vfs.FS, dir string, id Identity, bound *sizeBound, logger *slog.Logger) (*Data, error) {
 	if logger == nil {
 		logger = slog.New(slog.DiscardHandler)
 	}
@@ -78,7 +96,7 @@ func OpenFS(disk vfs.FS, dir string, id Identity, logger *slog.Logger) (*Data, e
 	}
 
 	stop := newFailStop()
-	data, err := openLocked(disk, dir, id, stop, logger)
+	data, err := openLocked(disk, dir, id, bound, stop, logger)
 	if err != nil {
 		return nil, errors.Join(err, stop.unlock(lock))
 	}
@@ -164,7 +182,7 @@ func Lock(disk vfs.FS, path string) (io.Closer, error) {
 	return nil, fmt.Errorf("%w: %w", ErrLocked, err)
 }
 
-func openLocked(disk vfs.FS, dir string, id Identity, stop *failStop, logger *slog.Logger) (*Data, error) {
+func openLocked(disk vfs.FS, dir string, id Identity, bound *sizeBound, stop *failStop, logger *slog.Logger) (*Data, error) {
 	s, err := readIdentity(disk, dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		s = dirIdentity{Posnet: identityMagic, Format: formatVersion, Identity: id}
@@ -176,7 +194,7 @@ func openLocked(disk vfs.FS, dir string, id Identity, stop *failStop, logger *sl
 	if err := s.check(dir, id); err != nil {
 		return nil, err
 	}
-	chain, err := openDiskStore(disk, filepath.Join(dir, chainDir), !s.Ready, stop, logger)
+	chain, err := openDiskStore(disk, filepath.Join(dir, chainDir), !s.Ready, bound, stop, logger)
 	if err != nil {
 		return nil, err // without changing the double-sign state
 	}
@@ -194,7 +212,7 @@ func openLocked(disk vfs.FS, dir string, id Identity, stop *failStop, logger *sl
 			return nil, errors.Join(err, signed.Close(), chain.Close())
 		}
 	}
-	return &Data{Store: chain, SignState: signed, stop: stop}, nil
+	return &Data{Store: chain, SignState: signed, stop: stop, bound: bound}, nil
 }
 
 // readIdentity returns an fs.ErrNotExist if there is no identity file.

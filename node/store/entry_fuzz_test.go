@@ -12,7 +12,7 @@ import (
 // FuzzEntry writes an arbitrary entry to the database and reads everything. Errors must be
 // readable, and memory must be proportional to the stored data.
 func FuzzEntry(f *testing.F) {
-	c, err := openDiskStore(vfs.NewMem(), "/chain", true, newFailStop(), testLogger)
+	c, err := openDiskStore(vfs.NewMem(), "/chain", true, &sizeBound{}, newFailStop(), testLogger)
 	if err != nil {
 		f.Fatal(err)
 	}

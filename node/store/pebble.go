@@ -120,6 +120,7 @@ type pebbleDatabase struct {
 	*pebble.DB
 	disk         pebbleFS
 	stop         *failStop
+	bound        *sizeBound
 	healthChecks io.Closer
 }
 
@@ -224,11 +225,11 @@ const (
 )
 
 // openDiskStore opens the store in dir. create allows creating it.
-func openDiskStore(disk vfs.FS, dir string, create bool, stop *failStop, logger *slog.Logger) (*chainStore, error) {
+func openDiskStore(disk vfs.FS, dir string, create bool, bound *sizeBound, stop *failStop, logger *slog.Logger) (*chainStore, error) {
 	if create {
 		// Pebble creates the first log in an old format, in which corruption looks like the end
 		// of the log after a power failure. Opening the database again starts a new log.
-		c, err := openPebble(disk, dir, modeCreate, stop, logger)
+		c, err := openPebble(disk, dir, modeCreate, bound, stop, logger)
 		if err == nil {
 			err = c.Close()
 		}
@@ -240,16 +241,16 @@ func openDiskStore(disk vfs.FS, dir string, create bool, stop *failStop, logger 
 	if err := freeSpaceForRecovery(disk, dir, logger); err != nil {
 		return nil, err
 	}
-	return openPebble(disk, dir, modeReadWrite, stop, logger)
+	return openPebble(disk, dir, modeReadWrite, bound, stop, logger)
 }
 
-func openPebble(disk vfs.FS, dir string, mode openMode, stop *failStop, logger *slog.Logger) (*chainStore, error) {
+func openPebble(disk vfs.FS, dir string, mode openMode, bound *sizeBound, stop *failStop, logger *slog.Logger) (*chainStore, error) {
 	// Pebble adds these checks only to its default file system.
 	disk, healthChecks := vfs.WithDiskHealthChecks(disk, slowDiskThreshold, nil, func(info vfs.DiskSlowInfo) {
 		logger.Warn("slow disk", "file", info.Path, "operation", info.OpType.String(), "duration", info.Duration)
 	})
 
-	files := pebbleFS{disk, stop, roomOf(disk, dir)}
+	files := pebbleFS{disk, stop, roomOf(disk, dir, bound.size.Load())}
 
 	var c *chainStore
 	err := stop.run(func() (err error) {
@@ -260,7 +261,7 @@ func openPebble(disk vfs.FS, dir string, mode openMode, stop *failStop, logger *
 			return openError(dir, err)
 		}
 
-		c, err = openChainStore(pebbleDatabase{db, files, stop, healthChecks}, dir)
+		c, err = openChainStore(pebbleDatabase{db, files, stop, bound, healthChecks}, dir)
 		if err != nil || mode == modeReadOnly {
 			return err
 		}

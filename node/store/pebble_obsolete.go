@@ -33,7 +33,7 @@ func freeSpaceForRecovery(disk vfs.FS, dir string, logger *slog.Logger) error {
 // liveFiles returns the names of the tables in the manifest, and of the logs that Pebble replays.
 func liveFiles(disk vfs.FS, dir string, logger *slog.Logger) ([]string, error) {
 	recorder := &openRecorder{FS: disk}
-	c, err := openPebble(recorder, dir, modeReadOnly, newFailStop(), logger)
+	c, err := openPebble(recorder, dir, modeReadOnly, &sizeBound{}, newFailStop(), logger)
 	if err != nil {
 		return nil, err
 	}

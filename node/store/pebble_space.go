@@ -31,21 +31,24 @@ func volumeOf(disk vfs.FS, dir string) diskspace.Volume {
 	return diskspace.Volume{Size: usage.TotalBytes, Free: usage.AvailBytes}
 }
 
-// roomOf returns the size of a database plus the free space. There is no limit if that is unknown.
-func roomOf(disk vfs.FS, dir string) uint64 {
-	volume := volumeOf(disk, disk.PathDir(dir))
-	if volume.Size == 0 {
-		return math.MaxInt64
-	}
-
-	room := volume.Free
+// roomOf returns the size of a database plus the space that disk and bound leave. There is no limit if that is unknown.
+func roomOf(disk vfs.FS, dir string, bound uint64) uint64 {
+	var used uint64
 	names, _ := disk.List(dir) // the database is new, or Pebble reports the error
 	for _, name := range names {
 		if info, err := disk.Stat(disk.PathJoin(dir, name)); err == nil {
-			room += uint64(info.Size())
+			used += uint64(info.Size())
 		}
 	}
-	return room
+
+	volume := volumeOf(disk, disk.PathDir(dir))
+	if bound != diskspace.NoBound {
+		volume = volume.Within(bound, used)
+	}
+	if volume.Size == 0 {
+		return math.MaxInt64
+	}
+	return used + volume.Free
 }
 
 // fitToRoom sets the options on which the disk usage depends. None of them changes the format.
@@ -91,7 +94,7 @@ type archiveMarker struct{ pebble.ArchiveCleaner }
 // Volume implements Store.
 func (c *chainStore) Volume() diskspace.Volume {
 	if db, ok := c.db.(pebbleDatabase); ok {
-		return volumeOf(db.disk.FS, c.dir)
+		return db.bound.limit(volumeOf(db.disk.FS, c.dir), db)
 	}
 	return diskspace.Volume{}
 }

@@ -44,7 +44,7 @@ func OpenReadOnly(dir string, logger *slog.Logger) (*ReadOnlyData, error) {
 	if err != nil {
 		return nil, fmt.Errorf("storage: the data directory %s is in use by a running node: stop it, or use its client API (%w)", dir, err)
 	}
-	c, err := openPebble(vfs.Default, filepath.Join(dir, chainDir), modeReadOnly, newFailStop(), logger)
+	c, err := openPebble(vfs.Default, filepath.Join(dir, chainDir), modeReadOnly, &sizeBound{}, newFailStop(), logger)
 	if err != nil {
 		return nil, errors.Join(err, lock.Close())
 	}

@@ -129,7 +129,8 @@ type Store interface {
 	// Head, and deletes all blocks. It is synced when InstallSnapshot returns.
 	InstallSnapshot(i InstalledSnapshot) error
 
-	// Volume returns the size and the free space of the disk, with one system call. It is zero for a store in memory.
+	// Volume returns the size and the free space of the disk, or of Options.Bound if that leaves less. It usually takes one
+	// system call. It is zero for a store in memory.
 	Volume() diskspace.Volume
 
 	// Unit returns the size of a memtable in bytes.
@@ -190,6 +191,7 @@ type Data struct {
 
 	unlock func() error // unlocks the directory; nil in memory
 	stop   *failStop    // nil in memory
+	bound  *sizeBound   // nil in memory
 }
 
 // Close closes the double-sign state and the store and unlocks the directory. Further calls have no

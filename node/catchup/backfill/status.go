@@ -35,7 +35,7 @@ func (f *Fetcher) blockProgress(earliest uint64) progress {
 	switch {
 	case remaining == 0:
 	case f.lacksSpace.Load():
-		p.obstacle = "the volume has too little free space"
+		p.obstacle = "the volume has too little free space, on its disk or within storage.size"
 	case !unproven.isEmpty() && !deliversChanges:
 		p.obstacle = fmt.Sprintf("the peers do not deliver the validator set of block %d", unproven.floor)
 	case !deliversBlocks:

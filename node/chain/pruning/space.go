@@ -29,9 +29,9 @@ type Space struct {
 	hasVolume  bool // false for a store in memory, or if the size of the volume is unknown
 
 	reserve  atomic.Uint64 // bytes
-	free     atomic.Uint64 // bytes at the last step
 	awaited  atomic.Uint64 // bytes for the write that waits
 	shortage atomic.Pointer[error]
+	volume   atomic.Pointer[diskspace.Volume] // at the last step; it is stored after the shortage that it causes
 
 	reclaimed uint64 // the earliest height at the last Reclaim; only step uses it
 }
@@ -40,12 +40,24 @@ func newSpace(c Config) *Space {
 	s := &Space{store: c.Store, log: c.Logger, nodes: uint64(c.Peers) + 1, keepBlocks: c.Storage.KeepBlocks, reclaimed: 1}
 	s.shortage.Store(new(error))
 
-	if volume := c.Store.Volume(); volume.Size > 0 {
+	volume := c.Store.Volume()
+	s.volume.Store(&volume)
+	if volume.Size > 0 {
 		s.hasVolume = true
 		s.reserve.Store(diskspace.Reserve(volume, c.Store.Unit(), 0, s.nodes))
 	}
+
+	// A node above its bound must never look ready, or a rollout would restart the next one.
+	if volume.IsBounded {
+		if m, err := s.measure(); err == nil { // the first step reports an error
+			s.report(m, m.shortage(false))
+		}
+	}
 	return s
 }
+
+// Volume returns the last measurement. Later calls of CheckRecords and CheckBlocks reflect it.
+func (s *Space) Volume() diskspace.Volume { return *s.volume.Load() }
 
 // IsLimited reports whether the store is on a volume. Other programs can fill that at any time.
 func (s *Space) IsLimited() bool { return s.hasVolume }
@@ -56,7 +68,7 @@ func (s *Space) MaxBlockBytes() int {
 	if !s.hasVolume {
 		return math.MaxInt
 	}
-	return int(diskspace.BlockUnits * max(s.store.Unit(), diskspace.Unit(s.free.Load())))
+	return int(diskspace.BlockUnits * max(s.store.Unit(), diskspace.Unit(s.Volume().Free)))
 }
 
 // Request reports whether a write of a size fits. Otherwise the next steps of the pruner try to free space for it.
@@ -80,7 +92,7 @@ func (s *Space) CheckRecords() error { return *s.shortage.Load() }
 
 // CheckBlocks returns an error while the node cannot store blocks, and pruning does not help.
 func (s *Space) CheckBlocks() error {
-	if err := s.CheckRecords(); errors.Is(err, errFull) || errors.Is(err, errFullWithCheckpoints) {
+	if err := s.CheckRecords(); errors.Is(err, errFull) || errors.Is(err, errFullWithCheckpoints) || errors.Is(err, errAtBound) {
 		return err
 	}
 	return nil
@@ -134,11 +146,13 @@ func (s *Space) measure() (m measurement, err error) {
 	if m.lacksReserve() {
 		m.Usage, err = s.store.Usage()
 		m.volume = s.store.Volume()
-		m.free = m.volume.Free + m.Obsolete
-		m.reserve = diskspace.Reserve(v, unit, m.Total, s.nodes)
+		m.free = m.volume.Free
+		if !m.volume.IsBounded { // a bound does not count these files in the first place
+			m.free += m.Obsolete
+		}
+		m.reserve = diskspace.Reserve(m.volume, unit, m.Total, s.nodes)
 	}
 
-	s.free.Store(v.Free)
 	s.reserve.Store(m.reserve)
 	return m, err
 }
@@ -146,6 +160,7 @@ func (s *Space) measure() (m measurement, err error) {
 func (s *Space) report(m measurement, shortage error) {
 	before := s.Warning()
 	s.shortage.Store(&shortage)
+	s.volume.Store(&m.volume)
 
 	switch warning := s.Warning(); warning {
 	case before:

@@ -24,6 +24,7 @@ const (
 
 	spaceHint      = "free some space, or enlarge the volume"
 	checkpointHint = `checkpoints keep the files of old blocks; free some space, or run "posnet checkpoint delete NAME"`
+	boundHint      = "storage.size limits its data, so raise that field"
 )
 
 var (
@@ -34,6 +35,9 @@ var (
 
 	errAlmostFullWithCheckpoints = errdefs.Unavailable.Errorf(almostFull + checkpointHint)
 	errFullWithCheckpoints       = errdefs.Unavailable.Errorf(full + checkpointHint)
+
+	errAlmostAtBound = errdefs.Unavailable.Errorf(almostFull + boundHint)
+	errAtBound       = errdefs.Unavailable.Errorf(full + boundHint)
 )
 
 // blockRange describes the stored blocks.
@@ -113,6 +117,10 @@ func (m measurement) shortage(canFree bool) error {
 		return nil
 	case canFree:
 		return errPruning
+	case m.volume.IsBounded && m.lacksRoomForBlocks(): // files that only a checkpoint holds do not count
+		return errAtBound
+	case m.volume.IsBounded:
+		return errAlmostAtBound
 	case m.lacksRoomForBlocks() && m.Linked > 0:
 		return errFullWithCheckpoints
 	case m.lacksRoomForBlocks():

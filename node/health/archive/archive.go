@@ -75,16 +75,23 @@ func LowOnSpace(nodes []Node) (low []Node) {
 	return low
 }
 
-// DiskWarnings returns a line for each disk that is low on space. The nodes must run on one host. Disks of equal size count
-// as the same disk: the free space cannot identify a disk, because it changes between polls.
+// DiskWarnings returns a line for each disk and for each storage.size that runs short. The nodes must run on one host. Disks
+// of equal size count as the same disk: the free space cannot identify a disk, because it changes between polls.
 func DiskWarnings(nodes []Node) (lines []string) {
-	isReported := map[uint64]bool{}
+	isReported := map[message.Disk]bool{}
 	for _, n := range LowOnSpace(nodes) {
-		if d := n.Status.Disk; !isReported[d.Size] {
-			isReported[d.Size] = true
-			lines = append(lines, fmt.Sprintf("the disk of %s has %d of %d MiB free, and nodes stop on a full disk: free some space, or enlarge it",
-				n.Name, d.Free>>20, d.Size>>20))
+		d := n.Status.Disk
+		limit := message.Disk{Size: d.Size, Bounded: d.Bounded}
+		if isReported[limit] {
+			continue
 		}
+		isReported[limit] = true
+
+		format := "the disk of %s has %d of %d MiB free, and nodes stop on a full disk: free some space, or enlarge it"
+		if d.Bounded {
+			format = "%s has %d of %d MiB free, and stops when its storage.size is used up: raise that field"
+		}
+		lines = append(lines, fmt.Sprintf(format, n.Name, d.Free>>20, d.Size>>20))
 	}
 	return lines
 }

@@ -181,6 +181,13 @@ type Equivocator struct {
 type Disk struct {
 	Size uint64 `json:"size"`
 	Free uint64 `json:"free"` // available to the node, without the space reserved for root
+
+	// Bound is the storage.size of a node that keeps all blocks. It is absent if only the disk limits the node.
+	Bound uint64 `json:"bound,omitempty"`
+	// Bounded is true if the bound leaves less space than the disk. Size and Free are then those of the bound.
+	Bounded bool `json:"bounded,omitempty"`
+	// FileSystemSize is the size of the whole disk. Only a node with a bound reports it.
+	FileSystemSize uint64 `json:"fileSystemSize,omitempty"`
 }
 
 // Totals are sums over the chain.

@@ -27,8 +27,28 @@ const (
 	maxSharedBytes = 4 << 30
 )
 
-// Volume is the space of a file system. It is zero if it is unknown.
-type Volume struct{ Size, Free uint64 }
+// NoBound lets a store use its whole disk.
+const NoBound = 0
+
+// Volume is the space that a store may use. It is zero if it is unknown.
+type Volume struct {
+	Size, Free uint64
+
+	Bound          uint64 // the store's storage.size, or NoBound
+	FileSystemSize uint64 // set only with a bound
+	IsBounded      bool   // the bound leaves less than the file system, so Size and Free are those of the bound
+}
+
+// Within returns what a bound leaves of a file system, for a store that has some bytes in use.
+func (v Volume) Within(bound, used uint64) Volume {
+	rest := bound - min(used, bound)
+	v.Bound, v.FileSystemSize = bound, v.Size
+
+	if isUnknown := v.Size == 0; isUnknown || rest <= v.Free {
+		v.Size, v.Free, v.IsBounded = bound, rest, true
+	}
+	return v
+}
 
 // Usage is the space that a store takes.
 type Usage struct {

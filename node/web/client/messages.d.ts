@@ -1027,6 +1027,12 @@ export interface Status {
     size: number;
     /** available to the node, without the space reserved for root */
     free: number;
+    /** Bound is the storage.size of a node that keeps all blocks. It is absent if only the disk limits the node. */
+    bound?: number;
+    /** Bounded is true if the bound leaves less space than the disk. Size and Free are then those of the bound. */
+    bounded?: boolean;
+    /** FileSystemSize is the size of the whole disk. Only a node with a bound reports it. */
+    fileSystemSize?: number;
   };
   /** of the next height */
   validators: number;
