@@ -6,6 +6,8 @@ import (
 
 	"github.com/posnet/posnet/internal/localnet/admin"
 	"github.com/posnet/posnet/internal/localnet/state"
+	"github.com/posnet/posnet/internal/localnet/stored"
+	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -50,8 +52,20 @@ func (o offline) Revert(_ context.Context, name string) (restored admin.Checkpoi
 		return restored, err
 	}
 
-	restored.Checkpoint, err = o.store.Revert(name, id, func(*state.NetworkDir) error { return nil }, func() {})
+	restored.Checkpoint, err = o.store.Revert(name, id, o.keepLargerSizes, func() {})
 	return restored, err
+}
+
+// keepLargerSizes edits the restored manifest, with which the built-in network continues.
+func (o offline) keepLargerSizes(next *state.NetworkDir) error {
+	current, currentErr := stored.Manifest(o.store.dir)
+	saved, savedErr := stored.Manifest(next)
+	if areReadable := currentErr == nil && savedErr == nil; !areReadable {
+		return nil // a start with -f needs neither
+	}
+
+	topology.KeepLargerSizes(&saved.Spec, &current.Spec)
+	return stored.WriteManifest(next, saved)
 }
 
 func (o offline) List(context.Context) (admin.CheckpointList, error) { return o.store.List(), nil }

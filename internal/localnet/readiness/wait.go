@@ -94,7 +94,7 @@ func (w *Wait) Check(nodes []watch.Node, s *nodemonitor.Snapshot, now time.Time)
 	if err := w.checkNodes(nodes, s); err != nil {
 		return Pending, err
 	}
-	if w.acceptsHalt && staysHalted(s) {
+	if mayStayHalted := w.acceptsHalt || slices.ContainsFunc(s.Nodes, isAtBound); mayStayHalted && staysHalted(s) {
 		return Ready, nil
 	}
 	if err := w.strandedError(s); err != nil {
@@ -157,7 +157,10 @@ func (w *Wait) checkNodes(nodes []watch.Node, s *nodemonitor.Snapshot) error {
 
 	for i, node := range s.Nodes {
 		switch status := node.Status; {
-		case !w.awaits(nodes[i]) || !canCatchUp || separated[node.Name]:
+		case !w.awaits(nodes[i]):
+		case status.Disk.Bound > 0 && status.Disk.Bound != nodes[i].StorageSize:
+			return fmt.Errorf("%s has not read its new storage.size yet", node.Name)
+		case !canCatchUp || separated[node.Name] || isAtBound(node):
 		case isStranded(s, node): // see strandedError
 		case w.acceptsLostData && !status.Voting && status.Height >= w.height && peers+1 < len(nodes):
 			// It has lost its data, and may wait for a node that the user starts next.
@@ -171,6 +174,12 @@ func (w *Wait) checkNodes(nodes []watch.Node, s *nodemonitor.Snapshot) error {
 	}
 
 	return nil
+}
+
+// isAtBound reports whether a node waits for a larger storage.size. It serves reads, and the user raises the size on the
+// running network, so a wait for it must not fail.
+func isAtBound(node nodemonitor.Node) bool {
+	return node.Status != nil && node.Status.VolumeFull && node.Status.Disk.Bounded
 }
 
 // hasWeight reports whether a node is a validator on the chain. The manifest also has those that are new or punished.

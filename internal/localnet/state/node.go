@@ -44,6 +44,22 @@ func (d *NetworkDir) WriteConfig(c *config.Config) error {
 	return d.replaceFile(filepath.Join(d.path, c.Name, configFile), c.Encode(), 0o644)
 }
 
+// WriteSize writes the storage.size of a validator, in bytes.
+func (d *NetworkDir) WriteSize(name string, size uint64) error {
+	sizes := config.Sizes{Size: map[string]uint64{name: size}}
+
+	return d.replaceFile(filepath.Join(d.path, name, config.SizesFile), sizes.Encode(), 0o644)
+}
+
+// Size returns the result of the last WriteSize, if it can be read.
+func (d *NetworkDir) Size(name string) (size uint64, exists bool) {
+	var sizes config.Sizes
+	err := d.readJSON(filepath.Join(name, config.SizesFile), &sizes)
+	size, exists = sizes.Size[name]
+
+	return size, exists && err == nil
+}
+
 // Prunes reports whether a validator has a readable config that lets it delete old blocks.
 func (d *NetworkDir) Prunes(name string) bool {
 	var c config.Config

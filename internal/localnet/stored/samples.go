@@ -6,12 +6,14 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"slices"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/config/samples"
 	"github.com/posnet/posnet/internal/localnet/admin"
 	"github.com/posnet/posnet/internal/localnet/state"
 	"github.com/posnet/posnet/internal/manifest"
+	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/node/genesis"
 )
 
@@ -104,10 +106,26 @@ func DevManifest(dir string, reset bool) (*v1alpha1.PosNetwork, error) {
 	m.Name = builtin.Name
 	m.Spec.API = builtin.Spec.API // --allowed-hosts applies to one run
 	m.Spec.Hibernate = false
-	m.Spec.Storage.Size = builtin.Spec.Storage.Size // it has no effect here, so an earlier default is no kept setting
+	if hasOldDefaultSize(d, &m.Spec) {
+		m.Spec.Storage.Size = builtin.Spec.Storage.Size
+	}
 	if hasOldDefault(d, m) {
 		m.Spec.Storage.KeepBlocks = builtin.Spec.Storage.KeepBlocks
 	}
 
 	return m, nil
+}
+
+// oldDefaultSize is the storage.size that releases up to 0.8.0 filled in, in bytes.
+const oldDefaultSize = 1 << 30
+
+// hasOldDefaultSize reports whether a stored spec has the old default without a user's choice. The releases with that
+// default gave the nodes no size.
+func hasOldDefaultSize(d *state.NetworkDir, spec *v1alpha1.PosNetworkSpec) bool {
+	hasSize := func(name string) bool {
+		_, exists := d.Size(name)
+		return exists
+	}
+
+	return spec.Storage.Size.CmpInt64(oldDefaultSize) == 0 && !slices.ContainsFunc(topology.ValidatorNames(spec), hasSize)
 }

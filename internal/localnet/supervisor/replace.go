@@ -140,6 +140,7 @@ func (s *Supervisor) planRevert(next *state.NetworkDir, c admin.Checkpoint) (*ne
 	m := s.withSpec(&saved.Spec)
 	m.Spec.API.AllowedHosts = s.setup.manifest.Spec.API.AllowedHosts // like the addresses, they belong to this run
 	m.Spec.Storage.KeepBlocks = stored.WithoutOldDefault(&saved.Spec, &s.setup.manifest.Spec)
+	topology.KeepLargerSizes(&m.Spec, &s.setup.manifest.Spec) // the checkpoint's data may exceed the size that it was saved with
 
 	members, err := next.Members()
 	if err != nil || len(members) == 0 {

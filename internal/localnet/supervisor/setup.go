@@ -8,6 +8,8 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/resource"
+
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/localnet/lifecycle"
 	"github.com/posnet/posnet/internal/localnet/logs"
@@ -90,7 +92,7 @@ func (p *planner) plan(
 	}
 
 	in.Authority = s.authority.Public()
-	in.LeavingOverrides = keepArchives(dir, s.leaving)
+	in.LeavingOverrides = keepArchives(dir, &m.Spec, s.leaving)
 	s.input = in
 	if err := p.configureNodes(s); err != nil {
 		return nil, err
@@ -159,13 +161,20 @@ func (p *planner) configureNodes(s *networkSetup) (err error) {
 	return nil
 }
 
-// keepArchives returns the overrides with which leaving archives stay archives. The manifest no longer has them.
-func keepArchives(dir *state.NetworkDir, leaving []string) map[string]v1alpha1.Validator {
+// keepArchives returns the overrides with which leaving archives stay archives, and keep a larger size. The manifest no
+// longer has them.
+func keepArchives(dir *state.NetworkDir, spec *v1alpha1.PosNetworkSpec, leaving []string) map[string]v1alpha1.Validator {
 	overrides := map[string]v1alpha1.Validator{}
 	for _, name := range leaving {
-		if !dir.Prunes(name) {
-			overrides[name] = v1alpha1.Validator{Storage: &v1alpha1.StorageOverride{Archive: true}}
+		if dir.Prunes(name) {
+			continue
 		}
+
+		storage := &v1alpha1.StorageOverride{Archive: true}
+		if size, exists := dir.Size(name); exists && size > topology.SizeBytes(spec.Storage.Size) {
+			storage.Size = resource.NewQuantity(int64(min(size, config.MaxSize)), resource.BinarySI)
+		}
+		overrides[name] = v1alpha1.Validator{Storage: storage}
 	}
 
 	return overrides

@@ -54,6 +54,7 @@ type Node struct {
 	PID         int    // process ID; 0: there is no process
 	Stopped     bool   // by the user, until started; false without a process: it will be restarted
 	IsArchive   bool   // it keeps all blocks
+	StorageSize uint64 // bytes, by the manifest
 	LastHeight  uint64 // of an archive when it was last stopped; 0: unknown
 }
 

@@ -1,0 +1,34 @@
+package readiness
+
+import (
+	"testing"
+
+	"github.com/posnet/posnet/node/health/liveness"
+	"github.com/posnet/posnet/node/rpc/message"
+)
+
+func TestWaitsAndStorageSize(t *testing.T) {
+	for name, c := range map[string]struct {
+		full []int
+		disk message.Disk
+		want State
+	}{
+		"one node is at its bound":       {[]int{bob}, message.Disk{Bound: 100, Bounded: true}, Ready},
+		"a quorum is at its bound":       {[]int{alice, bob, carol}, message.Disk{Bound: 100, Bounded: true}, Ready},
+		"a node still has its old bound": {[]int{bob}, message.Disk{Bound: 50, Bounded: true}, Pending},
+		"the disk is full":               {[]int{bob}, message.Disk{Bound: 100}, Pending},
+	} {
+		n := newNetwork()
+		for _, i := range c.full {
+			n.targets[i].StorageSize = 100
+			n.status(i).Disk, n.status(i).VolumeFull, n.status(i).Ready = c.disk, true, false
+			n.Nodes[i].Standing = liveness.Standing{State: liveness.Behind}
+		}
+
+		for _, w := range []*Wait{NewWait(""), NewWait("bob"), NewEditWait(), NewCheckpointWait()} {
+			if got, reason := w.Check(n.targets, n.Snapshot, start); got != c.want {
+				t.Errorf("%s: the wait %+v has the state %d (%v), want %d", name, w, got, reason, c.want)
+			}
+		}
+	}
+}
