@@ -6,7 +6,8 @@ import (
 
 // Storage configures the volume of each validator.
 type Storage struct {
-	// size of the volume, at least 64Mi. An increase expands existing volumes, if their storage
+	// size of the volume, at least 64Mi. A node that keeps all blocks uses no more than this, also on a laptop or
+	// on a larger disk. A change restarts no node. An increase expands existing volumes, if their storage
 	// class allows it. Volumes never shrink: a decrease applies to new volumes, and to expansions that
 	// have failed. A node with a full volume keeps its blocks, and waits for space.
 	// +optional
@@ -40,8 +41,8 @@ type Storage struct {
 
 // StorageOverride replaces the fields of a Storage that are set.
 type StorageOverride struct {
-	// archive keeps all blocks, even if spec.storage.keepBlocks makes the other nodes prune. The volume grows
-	// without limit. Set it before they prune: pruned blocks are not restored.
+	// archive keeps all blocks, even if spec.storage.keepBlocks makes the other nodes prune. Its data grows
+	// up to its size. Set it before they prune: pruned blocks are not restored.
 	// +optional
 	Archive bool `json:"archive,omitempty"`
 

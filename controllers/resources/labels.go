@@ -47,8 +47,8 @@ const (
 	AnnotationDefaultImage = "posnet.dev/default-image"
 	// AnnotationStarted of the authority's Secret is set once the chain has a block.
 	AnnotationStarted = "posnet.dev/started"
-	// AnnotationPeers of a running pod is the PeersHash. A change makes the kubelet update the
-	// mounted peers file at once. It is not part of the template.
+	// AnnotationPeers of a running pod is a hash of the files in the ConfigMap of the peers. A change makes the kubelet
+	// update them at once. It is not part of the template.
 	AnnotationPeers = "posnet.dev/peers"
 )
 

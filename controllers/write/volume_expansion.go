@@ -56,7 +56,7 @@ func needsExpansion(claim *corev1.PersistentVolumeClaim, size resource.Quantity)
 func (w claimWriter) reportExpansion(claim *corev1.PersistentVolumeClaim, size resource.Quantity) {
 	isOnNode := hasCondition(claim, corev1.PersistentVolumeClaimFileSystemResizePending)
 	endsAtNextMount := isOnNode && w.network.Spec.Hibernate
-	if !needsExpansion(claim, size) || endsAtNextMount {
+	if !needsExpansion(claim, size) || endsAtNextMount || w.hasDiskOf(claim, size) {
 		delete(w.expansions, claim.Name)
 		return
 	}

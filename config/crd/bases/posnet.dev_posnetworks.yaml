@@ -821,7 +821,9 @@ spec:
                     - type: integer
                     - type: string
                     default: 10Gi
-                    description: 'size of the volume, at least 64Mi. An increase expands
+                    description: 'size of the volume, at least 64Mi. A node that keeps
+                      all blocks uses no more than this, also on a laptop or on a
+                      larger disk. A change restarts no node. An increase expands
                       existing volumes, if their storage class allows it. Volumes
                       never shrink: a decrease applies to new volumes, and to expansions
                       that have failed. A node with a full volume keeps its blocks,
@@ -2325,8 +2327,8 @@ spec:
                       properties:
                         archive:
                           description: 'archive keeps all blocks, even if spec.storage.keepBlocks
-                            makes the other nodes prune. The volume grows without
-                            limit. Set it before they prune: pruned blocks are not
+                            makes the other nodes prune. Its data grows up to its
+                            size. Set it before they prune: pruned blocks are not
                             restored.'
                           type: boolean
                         size:

@@ -16,6 +16,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/testdriver"
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/node/config"
 )
 
 // Basic is a cache.TransformFunc of client-go, and changes its argument. It removes only the managed fields, and the
@@ -64,6 +65,7 @@ func Transform(object any) (any, error) {
 	case *corev1.ConfigMap:
 		delete(o.Data, resources.ConfigFile)
 		delete(o.Data, resources.PeersFile)
+		delete(o.Data, config.SizesFile)
 		if len(o.Data) == 0 {
 			o.Data = nil
 		}

@@ -58,7 +58,7 @@ type Observation struct {
 	// HasHosts reports whether the cluster has at least that many hosts for the network. Without it, only those in use count.
 	HasHosts func(count int) bool
 
-	// IsLocal is true for the processes of posnet up. They share the disks of one host, and ignore storage.size.
+	// IsLocal is true for the processes of posnet up. They share the disks of one host.
 	IsLocal bool
 	// IsOutsideCluster is true for an operator without a pod, whose host usually has no route to the pods.
 	IsOutsideCluster bool

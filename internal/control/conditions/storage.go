@@ -51,6 +51,14 @@ func describeVolumes(low, all []archive.Node) string {
 	text := "volumes run short of space: " + printable.List(volumes, ", ", maxStorageEntries) +
 		". A node stops on a full volume, so raise its storage.size"
 
+	sharesFullDisk := func(n archive.Node) bool {
+		d := n.Status.Disk
+		return !d.Bounded && d.FileSystemSize > d.Bound
+	}
+	if slices.ContainsFunc(low, sharesFullDisk) {
+		text += " and free some space on the disk, which is larger than that"
+	}
+
 	// If only other nodes prune, these have storage.archive, which keepBlocks does not affect.
 	prunes := func(n archive.Node) bool { return !n.KeepsAllBlocks() }
 	if slices.ContainsFunc(all, prunes) && !slices.ContainsFunc(low, prunes) {
