@@ -43,10 +43,11 @@ func (f *filler) must(err error) {
 	}
 }
 
-func (f *filler) start(project shell) {
+func (f *filler) start(project shell, exitCode int) {
 	f.Helper()
 
-	node, err := client.Dial(f.Context(), project.prints(upInBackground, `ws://\S+/ws`), client.Options{})
+	up := fmt.Sprintf("code=0; %s || code=$?; test $code -eq %d", upInBackground, exitCode)
+	node, err := client.Dial(f.Context(), project.prints(up, `ws://\S+/ws`), client.Options{})
 	f.must(err)
 	f.Cleanup(func() { node.Close() })
 	f.node = node
@@ -98,7 +99,7 @@ func TestNodeStaysWithinStorageSize(t *testing.T) {
 	project := newProject(t)
 	f := &filler{T: t, key: types.GenerateKey()}
 	project.write("posnet.yaml", fmt.Sprintf(boundedManifest, f.key.Public()))
-	f.start(project)
+	f.start(project, 0)
 	started := f.status().StartedAt
 
 	// The warning precedes the first rejection.
@@ -128,7 +129,7 @@ func TestNodeStaysWithinStorageSize(t *testing.T) {
 
 	// The next start has the size of the file again, which the data exceeds.
 	project.run("posnet down")
-	f.start(project)
+	f.start(project, 3)
 	if s := f.status(); s.Ready || s.HeadHash != before.HeadHash || !strings.Contains(s.NotReadyReason, "storage.size") {
 		t.Fatalf("a node above its bound has the status %+v", s)
 	}

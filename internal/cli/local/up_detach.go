@@ -2,6 +2,7 @@ package local
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -19,6 +20,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/usercommand"
 	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/localnet/admin"
+	"github.com/posnet/posnet/node/health/archive"
 )
 
 // posnet up --detach runs itself again with detachedEnv, and shows the errors of that process until readyLine.
@@ -88,9 +90,33 @@ func (f *upFlags) printDetached(cmd *cobra.Command, pid int) error {
 	if running > 1 {
 		down = append(down, n.Name)
 	}
-	text := fmt.Sprintf("network %s is ready at %s: stop it with %s", n.Name, n.URL, n.Lines().InDir(down...))
 
-	return f.output.Print(cmd, UpResult{Running: &n.Info}, text)
+	state, waitErr := "is ready", checkBounds(cmd.Context(), n)
+	if waitErr != nil {
+		state = "serves reads"
+	}
+	text := fmt.Sprintf("network %s %s at %s: stop it with %s", n.Name, state, n.URL, n.Lines().InDir(down...))
+
+	return cmp.Or(f.output.Print(cmd, UpResult{Running: &n.Info}, text), waitErr)
+}
+
+// checkBounds returns an error with exit code 3 if nodes wait for a larger storage.size. They keep running for that edit.
+func checkBounds(ctx context.Context, n *admin.Network) error {
+	var urls, waiting []string
+	for _, node := range n.Nodes {
+		urls = append(urls, node.URL)
+	}
+	for _, s := range admin.Statuses(ctx, urls) {
+		if archive.IsAtBound(s) {
+			waiting = append(waiting, s.Name)
+		}
+	}
+
+	if len(waiting) == 0 {
+		return nil
+	}
+	return usage.Unknown(fmt.Errorf("the network is not ready, because the data of %s has reached storage.size: raise that field",
+		strings.Join(waiting, ", ")))
 }
 
 // findByPID returns the network that a process runs, and the number of running networks in dir.

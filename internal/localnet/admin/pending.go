@@ -3,6 +3,7 @@ package admin
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -27,17 +28,26 @@ func LastStatus(ctx context.Context, url string) (message.Status, error) {
 	return c.Status(ctx)
 }
 
-// CountPending returns the number of records in the largest pool of the nodes that respond.
-func CountPending(ctx context.Context, urls []string) (records int) {
-	statuses := make([]message.Status, len(urls))
+// Statuses returns those of the nodes that respond within the same time.
+func Statuses(ctx context.Context, urls []string) []*message.Status {
+	statuses := make([]*message.Status, len(urls))
 
 	var wg sync.WaitGroup
 	for i, url := range urls {
-		wg.Go(func() { statuses[i], _ = LastStatus(ctx, url) })
+		wg.Go(func() {
+			if s, err := LastStatus(ctx, url); err == nil {
+				statuses[i] = &s
+			}
+		})
 	}
 	wg.Wait()
 
-	for _, s := range statuses {
+	return slices.DeleteFunc(statuses, func(s *message.Status) bool { return s == nil })
+}
+
+// CountPending returns the number of records in the largest pool of the nodes that respond.
+func CountPending(ctx context.Context, urls []string) (records int) {
+	for _, s := range Statuses(ctx, urls) {
 		records = max(records, s.PoolSize+s.PoolQueued)
 	}
 	return records

@@ -7,6 +7,19 @@ import (
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
+// The other nodes are a quorum, so the wait must not end before they vote.
+func TestBoundExcusesOnlyItsOwnHalt(t *testing.T) {
+	n := newNetwork()
+	n.targets[bob].StorageSize = 100
+	n.status(bob).Disk, n.status(bob).VolumeFull, n.status(bob).Ready = message.Disk{Bound: 100, Bounded: true}, true, false
+	n.Nodes[bob].Standing = liveness.Standing{State: liveness.Behind}
+	n.Nodes[carol].Standing = liveness.Standing{State: liveness.Behind}
+
+	if got, _ := NewWait("").Check(n.targets, n.Snapshot, start); got != Pending {
+		t.Errorf("got the state %d", got)
+	}
+}
+
 func TestWaitsAndStorageSize(t *testing.T) {
 	for name, c := range map[string]struct {
 		full []int

@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/internal/control/nodemonitor"
 	"github.com/posnet/posnet/internal/localnet/watch"
+	"github.com/posnet/posnet/node/health/archive"
 	"github.com/posnet/posnet/node/health/liveness"
 	"github.com/posnet/posnet/node/rpc/message"
 )
@@ -94,7 +95,7 @@ func (w *Wait) Check(nodes []watch.Node, s *nodemonitor.Snapshot, now time.Time)
 	if err := w.checkNodes(nodes, s); err != nil {
 		return Pending, err
 	}
-	if mayStayHalted := w.acceptsHalt || slices.ContainsFunc(s.Nodes, isAtBound); mayStayHalted && staysHalted(s) {
+	if haltsAtBound(s) || (w.acceptsHalt && staysHalted(s)) {
 		return Ready, nil
 	}
 	if err := w.strandedError(s); err != nil {
@@ -179,7 +180,17 @@ func (w *Wait) checkNodes(nodes []watch.Node, s *nodemonitor.Snapshot) error {
 // isAtBound reports whether a node waits for a larger storage.size. It serves reads, and the user raises the size on the
 // running network, so a wait for it must not fail.
 func isAtBound(node nodemonitor.Node) bool {
-	return node.Status != nil && node.Status.VolumeFull && node.Status.Disk.Bounded
+	return node.Status != nil && archive.IsAtBound(node.Status)
+}
+
+// haltsAtBound reports whether the nodes that are not at their bound could not be a quorum, even if they all voted.
+func haltsAtBound(s *nodemonitor.Snapshot) bool {
+	state := func(v message.Validator) liveness.State {
+		waits := func(n nodemonitor.Node) bool { return n.Key == v.Key && isAtBound(n) }
+		return liveness.VotingIf(!slices.ContainsFunc(s.Nodes, waits))
+	}
+
+	return s.Validators != nil && liveness.FromValidators(*s.Validators, state).Halt() != nil
 }
 
 // hasWeight reports whether a node is a validator on the chain. The manifest also has those that are new or punished.
