@@ -64,6 +64,8 @@ them. You can edit the file, and run it again with "posnet up -f FILE".`,
   posnet fork node.example:9000 --binary ./new-posnet`,
 		Args: usage.Args("URL"),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			output.QueueWrites(cmd, f.content())
+
 			node.URL = args[0]
 			f.hasNetwork = node.Network != ""
 			return f.fork(cmd, node)
@@ -89,8 +91,6 @@ func (f *forkFlags) addFlags(cmd *cobra.Command) {
 }
 
 func (f *forkFlags) fork(cmd *cobra.Command, node endpoint.Endpoint) error {
-	output.QueueWrites(cmd, f.content())
-
 	if err := cmp.Or(usage.CheckNetworkName(f.name), f.features.Check()); err != nil {
 		return err
 	}
@@ -227,8 +227,6 @@ func ForkFrom(cmd *cobra.Command, node endpoint.Endpoint, o ForkOptions) error {
 	up := &cobra.Command{}
 	up.SetContext(cmd.Context())
 	up.SetIn(cmd.InOrStdin())
-	up.SetOut(cmd.OutOrStdout())
-	up.SetErr(cmd.ErrOrStderr())
 	local.addFlags(up)
 	local.name = o.Name
 	local.binary = o.Binary
@@ -236,6 +234,10 @@ func ForkFrom(cmd *cobra.Command, node endpoint.Endpoint, o ForkOptions) error {
 	if err := up.Flags().Set("output", o.Output); err != nil {
 		return err
 	}
+
+	output.QueueWrites(cmd, local.content()) // the program flushes only the queues of its own commands
+	up.SetOut(cmd.OutOrStdout())
+	up.SetErr(cmd.ErrOrStderr())
 
 	return local.fork(up, node)
 }

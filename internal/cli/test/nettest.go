@@ -85,6 +85,8 @@ func NewTest() *cobra.Command {
 }
 
 func (f *testFlags) runTests(cmd *cobra.Command) ([]*testreport.Run, error) {
+	f.errs = cmd.ErrOrStderr() // it has a queue by now
+
 	if len(f.Files)+len(f.Command) == 0 && !f.conformance {
 		return nil, usage.Errorf("there is no %s here: write one with posnet init, name a file with -f, or give a command after --",
 			admin.DefaultManifest)
