@@ -102,11 +102,8 @@ func (f *upFlags) printDetached(cmd *cobra.Command, pid int) error {
 
 // checkBounds returns an error with exit code 3 if nodes wait for a larger storage.size. They keep running for that edit.
 func checkBounds(ctx context.Context, n *admin.Network) error {
-	var urls, waiting []string
-	for _, node := range n.Nodes {
-		urls = append(urls, node.URL)
-	}
-	for _, s := range admin.Statuses(ctx, urls) {
+	var waiting []string
+	for _, s := range admin.Statuses(ctx, n.URLs()) {
 		if archive.IsAtBound(s) {
 			waiting = append(waiting, s.Name)
 		}
