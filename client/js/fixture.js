@@ -1,6 +1,6 @@
 // What the networks of testing.js must close and undo at their end.
 /** @import { OwnNodes } from "./program.js" */
-import { connect } from "posnet-client";
+import { readActivity, readNetworkId } from "./activity.js";
 import { Flows } from "./flows.js";
 import { newResetError } from "./payments.js";
 import { AttachedNodes } from "./program.js";
@@ -9,22 +9,6 @@ import { Wait } from "./waits.js";
 
 /** Limits what a failed test prints of the logs. */
 export const logsCommand = ["logs", "--tail", "200"];
-
-/** Milliseconds after which a node counts as stopped. */
-const connectTimeout = 2000;
-
-/**
- * Returns the id of a network, or undefined if its first node does not respond.
- * @param {string[]} urls
- */
-async function readNetworkId(urls) {
-  try {
-    const node = await connect(urls[0], { timeout: connectTimeout });
-    return (await node.call("status").finally(() => node.close())).networkId;
-  } catch {
-    return undefined;
-  }
-}
 
 /** @type {Set<Fixture>} The open fixtures without a test. */
 export const unowned = new Set();
@@ -55,6 +39,11 @@ export class Fixture {
   /** @type {{ urls: string[], id: Promise<string | undefined> } | undefined} Another program can reset that network. */
   #attached;
   flows = new Flows();
+  /**
+   * The checkpoint of the last turn, and the activity after the revert to it. A command or a wait deletes the activity.
+   * @type {{ name: string, height: number, suite: object, activity?: string } | undefined}
+   */
+  spare;
 
   /** @param {OwnNodes | AttachedNodes} nodes */
   constructor(nodes) {
@@ -116,6 +105,24 @@ export class Fixture {
     }
   }
 
+  /**
+   * Returns the checkpoint of the last turn, unless a record or a command has followed it. With a new one for each
+   * test, the blocks that the chain makes between tests would add up. Another suite gets a new one, because its hook
+   * may have waited for those blocks.
+   * @param {object | undefined} suite
+   * @param {string[]} urls
+   */
+  async takeSpare(suite, urls) {
+    const { spare } = this;
+    if (!spare) return undefined;
+
+    const isCurrent = spare.suite === suite && (await readActivity(urls)) === spare.activity;
+    this.spare = undefined;
+    if (isCurrent && this.nodes.program.host?.hasCheckpoint(spare.name)) return spare;
+
+    await this.discard(spare.name);
+  }
+
   /** @param {string} name of a checkpoint that a test may have deleted */
   async discard(name) {
     const { program } = this.nodes;
@@ -125,7 +132,15 @@ export class Fixture {
   close() {
     this.disconnect();
     this.flows.stop();
-    this.#closing ??= this.nodes.close(this.hasTurns).finally(() => unowned.delete(this));
+    this.#closing ??= this.#closeNodes().finally(() => unowned.delete(this));
     return this.#closing;
+  }
+
+  async #closeNodes() {
+    try {
+      if (this.nodes instanceof AttachedNodes && this.spare) await this.discard(this.spare.name);
+    } finally {
+      await this.nodes.close(this.hasTurns);
+    }
   }
 }

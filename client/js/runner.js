@@ -75,6 +75,20 @@ function hasEnded(test) {
 const identify = (test) => ("onTestFinished" in test ? test.task : test);
 
 /**
+ * Returns the suite, file or parent of a running test, or undefined if the runner does not reveal it.
+ * @param {TestContext} test
+ * @returns {object | undefined}
+ */
+export function suiteOf(test) {
+  if ("onTestFinished" in test) return Reflect.get(test.task, "suite") ?? Reflect.get(test.task, "file");
+
+  // The context of node:test has only names, which suites can share. A hook knows its test, and this one runs at once.
+  let hook;
+  Reflect.get(test, "before")?.call(test, () => void (hook = executionAsyncResource()));
+  return Object(hook).parentTest?.parent;
+}
+
+/**
  * Calls a function once at the end of a test.
  * @param {TestContext} test
  * @param {(hasFailed: boolean) => Promise<void>} finish

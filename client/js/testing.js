@@ -2,6 +2,7 @@
 /** @import * as api from "./testing.js" */
 /** @import { Info } from "./program.js" */
 import { Network, devKey, isKeyed } from "posnet-client";
+import { readActivity } from "./activity.js";
 import {
   checkInteger, checkSize, checkString, checkpointName, checkpointWords, describe, readOptions, specText,
 } from "./arguments.js";
@@ -10,7 +11,7 @@ import { defaultProgram } from "./lookup.js";
 import { CallGuard, newResetError } from "./payments.js";
 import { AttachedNodes, OwnNodes } from "./program.js";
 import {
-  addFileHook, atEnd, isCutOff, isFile, isInMocha, isInVitestOrJest, isSuite, isTest, readJestTest,
+  addFileHook, atEnd, isCutOff, isFile, isInMocha, isInVitestOrJest, isSuite, isTest, readJestTest, suiteOf,
 } from "./runner.js";
 import { Wait, reachHeight } from "./waits.js";
 
@@ -69,7 +70,7 @@ class TestNetwork {
   async mine(blocks) {
     blocks ??= 1;
     checkInteger("blocks", blocks, 1);
-    this.#guard.checkChange();
+    this.#beginChange();
 
     return this.#track(async (signal) => {
       const output = await this.#fixture.run(signal, ["mine", String(blocks), "--output=json"]);
@@ -113,6 +114,7 @@ class TestNetwork {
    */
   async #wait(timeout, run) {
     this.#guard.checkCaller();
+    delete this.#fixture.spare?.activity; // a hook may prepare the chain by waiting for blocks
 
     const wait = this.#fixture.add(new Wait(this.urls, timeout));
     const result = await run(wait).finally(() => wait.close());
@@ -196,7 +198,7 @@ class TestNetwork {
   async revert(checkpoint) {
     this.#checkAllowed("revert");
     const name = checkpointName(checkpoint);
-    this.#guard.checkChange();
+    this.#beginChange();
     if (!this.#hasCheckpoint(name)) return this.#goBack(name);
 
     const test = readJestTest();
@@ -247,7 +249,9 @@ class TestNetwork {
     await this.#lastRestore;
     this.#fixture.hasTurns = true;
 
-    const before = await this.#save([]);
+    // Between two subtests, their parent may wait for blocks, so each gets a checkpoint of its own.
+    const suite = this.#savedByTests.length === 0 ? suiteOf(test) : undefined;
+    const before = (await this.#fixture.takeSpare(suite, this.urls)) ?? (await this.#save([]));
     /** @type {Set<string>} */
     const saved = new Set();
     this.#savedByTests.push(saved);
@@ -259,7 +263,7 @@ class TestNetwork {
       this.#guard.endTest();
       if (hasFailed && isCutOff(test)) flows.abandon(epoch);
 
-      this.#lastRestore = this.#guard.during(this.#restore(before, hasFailed), "all");
+      this.#lastRestore = this.#guard.during(this.#restore(before, suite, hasFailed), "all");
       await this.#lastRestore;
       for (const name of saved) await this.#fixture.discard(name);
     };
@@ -267,11 +271,18 @@ class TestNetwork {
 
   /**
    * @param {api.Checkpoint} before
+   * @param {object | undefined} suite whose next test may use the checkpoint again
    * @param {boolean} hasFailed
    */
-  async #restore(before, hasFailed) {
+  async #restore(before, suite, hasFailed) {
     if (hasFailed) await this.#fixture.printLogs();
-    await this.#goBack(before.name).finally(() => this.#fixture.discard(before.name));
+
+    try {
+      await this.#goBack(before.name);
+      if (suite) this.#fixture.spare = { ...before, suite, activity: await readActivity(this.urls) };
+    } finally {
+      if (this.#fixture.spare?.name !== before.name) await this.#fixture.discard(before.name);
+    }
   }
 
   logs() {
@@ -282,13 +293,18 @@ class TestNetwork {
     return this.#fixture.close();
   }
 
+  #beginChange() {
+    this.#guard.checkChange();
+    delete this.#fixture.spare?.activity;
+  }
+
   /**
    * Runs a command whose effect a revert undoes. Then it fails, so that the rest of its test does not run.
    * @param {string[]} args
    * @param {() => Promise<void>} [conclude]
    */
   #change(args, conclude) {
-    this.#guard.checkChange();
+    this.#beginChange();
 
     return this.#track(async (signal) => {
       const output = await this.#control(args);

@@ -104,7 +104,7 @@ func TestBetweenTurns(t *testing.T) {
 	suitetest.FullOnly(t, "the npm package with several networks")
 	t.Parallel()
 
-	nodeTest.expectPassed(t, mustRun(t, newRunnerDirectory(t), nil, nodeTest.command("between.test.js")...), 7)
+	nodeTest.expectPassed(t, mustRun(t, newRunnerDirectory(t), nil, nodeTest.command("between.test.js")...), 9)
 }
 
 func TestHelperImportedByAHook(t *testing.T) {
@@ -136,7 +136,7 @@ func TestBlocksOfAHookStay(t *testing.T) {
 	t.Parallel()
 
 	for _, r := range []runner{nodeTest, vitest} {
-		r.expectPassed(t, mustRun(t, newRunnerDirectory(t), nil, r.command("hooks.test.js")...), 8)
+		r.expectPassed(t, mustRun(t, newRunnerDirectory(t), nil, r.command("hooks.test.js")...), 11)
 	}
 }
 

@@ -15,7 +15,12 @@ describe("a chain that makes its own blocks", () => {
   beforeEach(async () => network.client.call("balance", { account: "dev0", minHeight: (await status()).height + 1 }));
   beforeEach((t) => network.use(t));
 
-  test("an earlier test", () => {});
+  let earlier;
+  test("the first test saves the chain", () => {});
+  test("the second one begins after a further block", async () => (earlier = await block((await status()).height)));
+  test("the blocks between tests do not add up", async () => {
+    assert.notEqual((await block(earlier.index)).hash, earlier.hash, "the revert has kept the further block");
+  });
 
   describe("a record of another client", () => {
     before(async () => {
