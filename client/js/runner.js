@@ -113,7 +113,8 @@ const importScope = new AsyncResource("posnet");
 /** Other runners must not load it. */
 const loadNodeTest = () => createRequire(import.meta.url)("node:test");
 
-const isImportedByTest = () => importScope.runInAsyncScope(() => loadNodeTest().getTestContext()) !== undefined;
+/** Returns the context in which this module was imported. With --test-isolation=none, even a file has one. */
+const findImporter = () => importScope.runInAsyncScope(() => loadNodeTest().getTestContext());
 
 /**
  * Adds a hook of node:test to the file. If a test or hook has imported this module, the file is out of reach, and the
@@ -124,7 +125,7 @@ const isImportedByTest = () => importScope.runInAsyncScope(() => loadNodeTest().
 export function addFileHook(kind, hook) {
   const nodeTest = loadNodeTest();
 
-  if (isImportedByTest()) nodeTest.getTestContext()[kind](hook);
+  if (findImporter()) nodeTest.getTestContext()[kind](hook);
   else importScope.runInAsyncScope(() => nodeTest[kind](hook));
 }
 
@@ -137,14 +138,20 @@ const gracePeriod = 10_000;
  * @param {() => void} close
  */
 export function whenForgotten(close) {
-  if (executionAsyncResource().constructor?.name !== "TestHook" || isImportedByTest()) return;
+  if (executionAsyncResource().constructor?.name !== "TestHook") return;
+
+  const importer = findImporter();
+  if (importer && !isFile(importer)) return;
+
+  /** @type {typeof addFileHook} */
+  const addHook = importer ? (kind, hook) => importer[kind](hook) : addFileHook;
 
   /** @type {NodeJS.Timeout | undefined} */
   let timer;
   const startTimer = () => (timer = setTimeout(close, gracePeriod).unref());
 
-  addFileHook("after", () => addFileHook("after", startTimer)); // the file's own hooks can still use the network
-  addFileHook("beforeEach", () => clearTimeout(timer));
+  addHook("after", () => addHook("after", startTimer)); // the file's own hooks can still use the network
+  addHook("beforeEach", () => clearTimeout(timer));
 }
 
 /**

@@ -114,6 +114,14 @@ func TestHelperImportedByAHook(t *testing.T) {
 	nodeTest.expectPassed(t, mustRun(t, newRunnerDirectory(t), nil, nodeTest.command("lateimport.test.js")...), 2)
 }
 
+func TestForgottenNetworkWithoutIsolation(t *testing.T) {
+	suitetest.FullOnly(t, "waits ten seconds for further tests")
+	t.Parallel()
+
+	command := nodeTest.command("--test-isolation=none", "forgotten.test.js", "seed.test.js")
+	nodeTest.expectPassed(t, mustRun(t, newRunnerDirectory(t), nil, command...), 2)
+}
+
 func TestSuiteNamedLikeAConcurrentTest(t *testing.T) {
 	suitetest.FullOnly(t, "the npm package with a network")
 	t.Parallel()
