@@ -2,6 +2,7 @@ package node
 
 import (
 	"bytes"
+	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -9,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/store/diskspace"
 	"github.com/posnet/posnet/node/types"
@@ -59,4 +61,38 @@ func TestBoundFollowsItsFile(t *testing.T) {
 	if lines := strings.Count(log.String(), "\n"); lines != 1 {
 		t.Errorf("want one error, got:\n%s", &log)
 	}
+}
+
+// A node that began without its bound would look ready above it, until it next reads the file.
+func TestNodeHasItsBoundFromTheStartAndFollowsChanges(t *testing.T) {
+	o := soleValidator()
+	dir := t.TempDir()
+	o.Config.DataDir = filepath.Join(dir, "data")
+	setSize := func(size uint64) {
+		sizes := config.Sizes{Size: map[string]uint64{o.Config.Name: size}}
+		must(t, os.WriteFile(filepath.Join(dir, config.SizesFile), sizes.Encode(), 0o600))
+	}
+
+	path := filepath.Join(dir, "config.json")
+	must(t, os.WriteFile(path, o.Config.Encode(), 0o600))
+	var err error
+	o.ConfigFile, err = config.Open(path)
+	must(t, err)
+
+	setSize(100 << 20)
+	n, err := Start(t.Context(), o)
+	must(t, err)
+	defer n.Close()
+
+	checkBound := func(want uint64) error {
+		status, err := n.Backend().Status(t.Context())
+		if err == nil && status.Disk.Bound != want {
+			return fmt.Errorf("the bound is %d, want %d", status.Disk.Bound, want)
+		}
+		return err
+	}
+	must(t, checkBound(100<<20))
+
+	setSize(200 << 20)
+	await.NoError(t, "the larger bound", func() error { return checkBound(200 << 20) })
 }
