@@ -14,6 +14,8 @@ import (
 	"syscall"
 	"testing"
 
+	"k8s.io/apimachinery/pkg/api/resource"
+
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/localnet/logs"
@@ -164,6 +166,25 @@ func TestFailedStartAfterRevertEndsNothing(t *testing.T) {
 		}
 		return nil
 	})
+}
+
+// The data of a checkpoint may exceed the size that it was saved with, so a revert lowers no size.
+func TestRevertKeepsTheLargerSizeOfEachNode(t *testing.T) {
+	s := supervise(t, `{validators: [{name: a, stake: 1}, {name: b, stake: 1, storage: {size: 4Gi}}], storage: {size: 2Gi}}`, stubs(t))
+	s.save("saved")
+	s.edit(func(spec *v1alpha1.PosNetworkSpec) {
+		spec.Storage.Size = resource.MustParse("3Gi")
+		spec.Validators[1].Storage = nil
+	})
+
+	s.revert("saved")
+	s.awaitPIDs()
+
+	for name, want := range map[string]uint64{"a": 3 << 30, "b": 4 << 30} {
+		if got, _ := s.Dir.Size(name); got != want {
+			t.Errorf("%s has the size %d, want %d", name, got, want)
+		}
+	}
 }
 
 func TestResetKeepsOnlySpecAndAddresses(t *testing.T) {
