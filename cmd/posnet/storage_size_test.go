@@ -139,7 +139,9 @@ func TestNodeStaysWithinStorageSize(t *testing.T) {
 	}
 
 	// It stores no empty block either.
-	project.fails("posnet mine --timeout 1s", ".")
+	project.run("posnet stop pruner")
+	project.fails("posnet mine", `storage\.size`)
+	project.run("posnet block 1")
 	if height := f.status().Height; height != before.Height {
 		t.Errorf("a node above its bound has gone from block %d to %d", before.Height, height)
 	}

@@ -1,14 +1,19 @@
 package engine
 
 import (
+	"cmp"
+	"context"
 	"errors"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/posnet/posnet/internal/testkits/suitetest"
+	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/engine/peering"
 	"github.com/posnet/posnet/node/health"
+	"github.com/posnet/posnet/node/rpc/errdefs"
+	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/store/diskspace"
 )
@@ -111,6 +116,28 @@ func TestProbesWithFullVolume(t *testing.T) {
 			s, err := n.Status(t.Context())
 			if err != nil || s.VolumeFull != c.isFull || (s.Warning != "") != c.isShort || (n.Busy() != nil) != c.isShort {
 				t.Errorf("%s: full: %v, warning: %q, busy: %v, error: %v", c.when, s.VolumeFull, s.Warning, n.Busy(), err)
+			}
+		}
+	})
+}
+
+// The main loop waits for space, and a request that waited with it would keep others from reading.
+func TestFullVolumeRefusesRequestsForTheMainLoop(t *testing.T) {
+	runSynctest(t, func(t *testing.T) {
+		w := prepareTestCluster(t, []uint64{1}, nil)
+		n := w.nodes[0]
+		n.data.Store = &sharedVolume{Store: n.data.Store}
+		w.start(0)
+		advanceTime(2 * spaceCheckInterval)
+
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		for name, request := range map[string]func() error{
+			"mine":  func() error { return n.Backend.Mine(ctx, message.Mining{Height: 5, Duration: time.Minute}) },
+			"enter": func() error { return n.Enter(ctx, testchain.Key("guest"), 1, 60) },
+		} {
+			if err := cmp.Or(request(), request()); errdefs.KindOf(err) != errdefs.Unavailable || ctx.Err() != nil {
+				t.Errorf("%s: got %v", name, err)
 			}
 		}
 	})

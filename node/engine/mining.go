@@ -12,6 +12,10 @@ func (e *Engine) Mine(order message.Mining) { e.enqueueCall(func() { e.mine(orde
 
 // Mine is like Engine.Mine, and returns when the order is in effect.
 func (b *Backend) Mine(ctx context.Context, order message.Mining) error {
+	if err := b.engine.pruner.Space.CheckBlocks(); err != nil { // the main loop waits for space
+		return err
+	}
+
 	return b.engine.callAndWait(ctx, func() { b.engine.mine(order) })
 }
 

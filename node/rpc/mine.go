@@ -26,5 +26,7 @@ func runMine(q *query) (any, error) {
 	if err := faults.AcceptMining(o, head); err != nil {
 		return nil, err
 	}
+
+	q.releaseSlot() // the order waits for the main loop, which can take long, and reads must not wait with it
 	return message.MiningStatus{Head: head}, q.server.backend.Mine(q.ctx, o.Mining)
 }

@@ -40,7 +40,7 @@ If the change waits for blocks or for stopped validators, the command says what
 to run. Ctrl-C ends only the wait: the change stays pending.
 
 The manifest stays as it is. It applies again when you save it, reset the
-network, or restart "posnet up". Until a reset, settings that keep more blocks
+network, or restart "posnet up". Until a reset, settings that prune fewer blocks
 stay in effect, and the built-in network keeps all of its settings.
 
 The settings for the ledger, the faucet, staking and guests are fixed when a

@@ -254,7 +254,7 @@ func (r *run) checkHalt(halt error) error {
 	}
 
 	if time.Since(r.advancedAt) >= stallTimeout {
-		return fmt.Errorf("no block for %v at height %d: see the status and the logs", stallTimeout, r.progress.Height)
+		return fmt.Errorf("no block for %v at height %d: %w", stallTimeout, r.progress.Height, r.observe().stallCause())
 	}
 	return nil
 }

@@ -36,6 +36,8 @@ func (o observation) halt() error {
 	for _, n := range o.responding() {
 		switch {
 		case n.status.Height < height:
+		case n.status.VolumeFull:
+			err = n.lackOfSpace()
 		case n.status.Halt == nil:
 			return nil
 		default:
@@ -43,6 +45,20 @@ func (o observation) halt() error {
 		}
 	}
 	return err
+}
+
+// stallCause returns the likely reason why no block comes, although a node expects one.
+func (o observation) stallCause() error {
+	for _, n := range o.responding() {
+		if n.status.VolumeFull {
+			return n.lackOfSpace()
+		}
+	}
+	return errors.New("see the status and the logs")
+}
+
+func (n observedNode) lackOfSpace() error {
+	return fmt.Errorf("%s: %s", n.Name, n.status.NotReadyReason)
 }
 
 // absent returns the validators that the user keeps from voting. They would be jailed without mining, too.

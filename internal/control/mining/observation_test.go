@@ -1,6 +1,7 @@
 package mining
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/node/rpc/message"
@@ -39,6 +40,8 @@ func TestNodesWithTheNewestBlockDecideOnAHalt(t *testing.T) {
 		"no node responds":            {observe(nil, nil), "no node responds"},
 		"one expects a block":         {observe(nil, halted(5), running(5), halted(5)), ""},
 		"all are halted":              {observe(halted(5), halted(5)), "the chain is halted: too few validators vote"},
+		"its volume is full":          {observe(&message.Status{Height: 5, VolumeFull: true, NotReadyReason: "no space"}), "no space"},
+		"another one has space":       {observe(&message.Status{Height: 5, VolumeFull: true}, running(5)), ""},
 		"a lagging one is halted":     {observe(halted(4), running(5)), ""},
 		"a lagging one is not halted": {observe(running(4), halted(5), running(4)), "the chain is halted"},
 	} {
@@ -94,5 +97,12 @@ func TestAbsentFitInAnOrder(t *testing.T) {
 
 	if got := len(seen.absent()); got != types.MaxValidators {
 		t.Errorf("%d are absent, want %d", got, types.MaxValidators)
+	}
+}
+
+func TestFullNodeExplainsAStall(t *testing.T) {
+	seen := observe(&message.Status{Height: 5}, nil, &message.Status{Height: 5, VolumeFull: true, NotReadyReason: "no space"})
+	if err := seen.stallCause(); !strings.Contains(err.Error(), "no space") {
+		t.Errorf("got %v", err)
 	}
 }

@@ -92,7 +92,7 @@ func DiskWarnings(nodes []Node) (lines []string) {
 
 		format := "the disk of %s has %d of %d MiB free, and nodes stop on a full disk: free some space, or enlarge it"
 		if d.Bounded {
-			format = "%s has %d of %d MiB free, and stops when its storage.size is used up: raise that field"
+			format = "%s has %d of %d MiB free, and a node that runs short rejects records, and then stops: raise its storage.size"
 		}
 		lines = append(lines, fmt.Sprintf(format, n.Name, d.Free>>20, d.Size>>20))
 	}
