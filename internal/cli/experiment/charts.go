@@ -20,9 +20,8 @@ const (
 )
 
 const (
-	// maxPanels and maxChartedRivals limit the size of a report. Its tables have the other numbers, too.
-	maxPanels        = 24
-	maxChartedRivals = 7
+	// maxPanels limits the size of a report. Its tables have the other numbers, too.
+	maxPanels = 24
 	// maxLabelBytes is the longest name of a factor that fits below a chart.
 	maxLabelBytes = 50
 )
@@ -128,9 +127,9 @@ func (e *Experiment) newPanel(title string, d drawing) Panel {
 		p.Charts = append(p.Charts, Chart{m.title, d.draw(m).Bytes()})
 	}
 
-	rivals := e.rivals()
+	rivals, _ := e.shownRivals()
 	p.HasStakes = len(rivals) > 0
-	for _, entry := range rivals[:min(len(rivals), maxChartedRivals)] {
+	for _, entry := range rivals {
 		wins, stake := winShare(entry), stakeShare(entry)
 		p.Charts = append(p.Charts, Chart{wins.title, d.draw(wins, stake).Bytes()})
 	}

@@ -112,9 +112,52 @@ func TestWinsCountReplicasAndAllSeeds(t *testing.T) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 
-	e.Combinations[0] = e.Combinations[1]
+	e.Combinations = e.Combinations[:1]
 	if got := cellsOf(e.Wins()); len(got) > 0 {
-		t.Errorf("with equal stakes, got %q", got)
+		t.Errorf("without a rival, got %q", got)
+	}
+}
+
+func TestWinsAppearWheneverTwoEntriesHaveStake(t *testing.T) {
+	type counts = map[string]int64
+	entries := []v1alpha1.Validator{{Name: "big"}, {Name: "greedy"}, {Name: "reader"}}
+
+	for name, tt := range map[string]struct {
+		stakes []counts // of each run
+		want   []string
+	}{
+		"the stakes never change": {[]counts{{"big": 9, "greedy": 1}}, []string{"a | 90.0 -> 0.0 | 10.0 -> 100.0"}},
+		"they depend on the run": {
+			[]counts{{"big": 3, "greedy": 1}, {"big": 1, "greedy": 3}}, []string{"a | 50.0 (25.0-75.0) -> 0.0 | 50.0 (25.0-75.0) -> 100.0"},
+		},
+		"the others are full nodes": {[]counts{{"big": 0, "greedy": 1, "reader": 0}}, nil},
+	} {
+		c := Combination{Validators: entries}
+		for _, stake := range tt.stakes {
+			c.Runs = append(c.Runs, passedRun(Row{Step: "a", Stake: stake, Won: counts{"greedy": 35}, isMeasured: true}))
+		}
+
+		e := &Experiment{Combinations: []Combination{c}}
+		if got := cellsOf(e.Wins()); !slices.Equal(got, tt.want) {
+			t.Errorf("%s: got %q, want %q", name, got, tt.want)
+		}
+	}
+}
+
+func TestWinsAreShownForThoseThatDifferMost(t *testing.T) {
+	c := Combination{Levels: Levels{"0"}}
+	row := Row{Step: "a", Stake: map[string]int64{}, Won: map[string]int64{}, isMeasured: true}
+	for i, gap := range []int64{1, -9, 0, 8, -2, 3, -4, 5, -6, 4} {
+		name := fmt.Sprint("v", i)
+		c.Validators = append(c.Validators, v1alpha1.Validator{Name: name})
+		row.Stake[name] = 10
+		row.Won[name] = 10 + gap
+	}
+	c.Runs = []Run{passedRun(row)}
+
+	e := &Experiment{Factors: []Factor{numbered("x", 1)}, Combinations: []Combination{c}}
+	if got, want := e.Wins().Header[2:], []string{"v1", "v3", "v5", "v6", "v7", "v8", "v9"}; !slices.Equal(got, want) {
+		t.Errorf("got the columns %q, want %q", got, want)
 	}
 }
 

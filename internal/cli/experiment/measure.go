@@ -1,12 +1,7 @@
 package experiment
 
 import (
-	"fmt"
-	"maps"
 	"slices"
-
-	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/manifest/topology"
 )
 
 // sample is the value of a measure in one row.
@@ -83,64 +78,6 @@ func (e *Experiment) measures() []measure {
 		all = append(all, loadMeasures...)
 	}
 	return all
-}
-
-// stakeShare is the percentage of the stake that an entry of spec.validators has, with its replicas.
-func stakeShare(entry string) measure {
-	return measure{decimals: 1, isShare: true, of: func(c *Combination, r Row) (sample, bool) { return c.share(entry, r.Stake) }}
-}
-
-// winShare is the percentage of the blocks that it has won.
-func winShare(entry string) measure {
-	return measure{
-		title: fmt.Sprintf("Blocks won by %s, in %%", entry), decimals: 1, isShare: true,
-		of: func(c *Combination, r Row) (sample, bool) { return c.share(entry, r.Won) },
-	}
-}
-
-func (c *Combination) share(entry string, counts map[string]int64) (sample, bool) {
-	i := slices.IndexFunc(c.Validators, func(v v1alpha1.Validator) bool { return v.Name == entry })
-	if i < 0 {
-		return sample{}, false
-	}
-
-	var own, total float64
-	for _, name := range topology.ValidatorNames(&v1alpha1.PosNetworkSpec{Validators: c.Validators[i : i+1]}) {
-		own += float64(counts[name])
-	}
-	for _, count := range counts {
-		total += float64(count)
-	}
-
-	return sample{value: 100 * own / total, total: total}, total > 0
-}
-
-// rivals returns the entries of spec.validators if the stakes vary, whether by a setting, an edit or rewards. A single
-// entry wins all blocks, so it has no rival.
-func (e *Experiment) rivals() []string {
-	var names []string
-	var first map[string]int64
-	varies := false
-
-	for _, c := range e.Combinations {
-		for _, v := range c.Validators {
-			if !slices.Contains(names, v.Name) {
-				names = append(names, v.Name)
-			}
-		}
-
-		for _, row := range c.steps() {
-			if first == nil {
-				first = row.Stake
-			}
-			varies = varies || (!row.isFinal && !maps.Equal(row.Stake, first))
-		}
-	}
-
-	if !varies || len(names) == 1 {
-		return nil
-	}
-	return names
 }
 
 // spread summarizes a measure over the seeds. Its center is the median, and a lower bound if one sample is. A share

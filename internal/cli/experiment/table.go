@@ -20,6 +20,7 @@ const skipped v1alpha1.Verdict = "Skipped"
 
 // Table summarizes the seeds of each combination.
 type Table struct {
+	Title  string
 	Header []string
 	Lines  []Line
 	Legend []string
@@ -34,11 +35,18 @@ type Line struct {
 // Failure describes the first run of a combination that has not passed.
 type Failure struct{ Text, Replay string }
 
+// Tables returns those that have lines.
+func (e *Experiment) Tables() []Table {
+	all := []Table{e.Table(), e.Wins()}
+
+	return slices.DeleteFunc(all, func(t Table) bool { return len(t.Lines) == 0 })
+}
+
 // Table has a line for each combination and step. The final check has one only if it has not passed.
 func (e *Experiment) Table() Table {
 	measures := e.measures()
 
-	t := Table{Header: e.header("VERDICT")}
+	t := Table{Title: "Results", Header: e.header("VERDICT")}
 	for _, m := range measures {
 		t.Header = append(t.Header, m.header)
 	}
@@ -158,41 +166,4 @@ func (t Table) hasLowerBound(measures int) bool {
 	isMarked := func(cell string) bool { return strings.HasPrefix(cell, lowerBoundMark) }
 
 	return slices.ContainsFunc(t.Lines, func(l Line) bool { return slices.ContainsFunc(l.Cells[len(l.Cells)-measures:], isMarked) })
-}
-
-// Wins compares the blocks that each entry of spec.validators has won with its stake. It has no lines unless stakes vary.
-func (e *Experiment) Wins() Table {
-	rivals := e.rivals()
-	t := Table{Header: e.header(rivals...)}
-	if len(rivals) == 0 {
-		return t
-	}
-
-	for i := range e.Combinations {
-		c := &e.Combinations[i]
-		for step, row := range c.steps() {
-			if row.isFinal {
-				continue
-			}
-
-			cells := slices.Concat(c.Levels, []string{row.Step})
-			for _, entry := range rivals {
-				cells = append(cells, c.winsCell(entry, step))
-			}
-			t.Lines = append(t.Lines, Line{Cells: cells})
-		}
-	}
-
-	t.Legend = []string{"Percent of the stake at the step's end -> percent of its blocks, with replicas, in all seeds together."}
-	return t
-}
-
-// winsCell returns a text such as "30.0 -> 28.6 (22.0-35.1)".
-func (c *Combination) winsCell(entry string, step int) string {
-	stake, ok := c.spreadOf(stakeShare(entry), step)
-	if !ok {
-		return noValue
-	}
-
-	return fmt.Sprintf("%.1f -> %s", stake.center, c.cell(winShare(entry), step))
 }

@@ -27,7 +27,7 @@ func CSV(runs []*Run) ([]byte, error) {
 
 // FinishExperiment prints the tables of an experiment, and its verdict.
 func (p *Progress) FinishExperiment(r *Run) {
-	for _, t := range []experiment.Table{r.Experiment.Table(), r.Experiment.Wins()} {
+	for _, t := range r.Experiment.Tables() {
 		for _, line := range experimentLines(t) {
 			p.Print("%s", line)
 		}
@@ -39,10 +39,6 @@ func (p *Progress) FinishExperiment(r *Run) {
 
 // experimentLines returns a table with each failure below its line.
 func experimentLines(t experiment.Table) []string {
-	if len(t.Lines) == 0 {
-		return nil
-	}
-
 	var rows [][]any
 	for _, line := range t.Lines {
 		rows = append(rows, cells(line.Cells))
@@ -96,7 +92,6 @@ type experimentView struct {
 
 type tableView struct {
 	experiment.Table
-	Title        string
 	OmittedLines int
 }
 
@@ -104,13 +99,11 @@ func newExperimentView(e *experiment.Experiment) *experimentView {
 	v := &experimentView{}
 	v.Panels, v.OmittedPanels = e.Panels()
 
-	for _, t := range []tableView{{Table: e.Table(), Title: "Results"}, {Table: e.Wins(), Title: "Stakes and wins"}} {
+	for _, t := range e.Tables() {
 		shown := min(len(t.Lines), maxTableLines)
-		t.OmittedLines = len(t.Lines) - shown
+		omitted := len(t.Lines) - shown
 		t.Lines = t.Lines[:shown]
-		if shown > 0 {
-			v.Tables = append(v.Tables, t)
-		}
+		v.Tables = append(v.Tables, tableView{Table: t, OmittedLines: omitted})
 	}
 	return v
 }
