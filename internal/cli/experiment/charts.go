@@ -36,6 +36,8 @@ type Panel struct {
 	Lines  []Key
 	Values []string // explain the labels of the axis
 	Charts []Chart
+	// Constants stand for the charts in which nothing would change.
+	Constants []string
 
 	HasStakes bool // the charts of wins mark them
 }
@@ -124,17 +126,32 @@ func (e *Experiment) newPanel(title string, d drawing) Panel {
 	}
 
 	for _, m := range e.measures() {
-		p.Charts = append(p.Charts, Chart{m.title, d.draw(m).Bytes()})
+		p.add(d, m)
 	}
 
 	rivals, _ := e.shownRivals()
 	p.HasStakes = len(rivals) > 0
 	for _, entry := range rivals {
-		wins, stake := winShare(entry), stakeShare(entry)
-		p.Charts = append(p.Charts, Chart{wins.title, d.draw(wins, stake).Bytes()})
+		p.add(d, winShare(entry), stakeShare(entry))
 	}
 
 	return p
+}
+
+// add adds the chart of a measure, or a line if neither it nor what it should be changes.
+func (p *Panel) add(d drawing, m measure, expected ...measure) {
+	text, isConstant := d.constant(m)
+	for _, other := range expected {
+		otherText, isOtherConstant := d.constant(other)
+		isConstant = isConstant && isOtherConstant
+		text += ", for " + otherText + " % of the stake"
+	}
+
+	if isConstant {
+		p.Constants = append(p.Constants, m.title+": "+text)
+	} else {
+		p.Charts = append(p.Charts, Chart{m.title, d.draw(m, expected...).Bytes()})
+	}
 }
 
 // drawing is what the charts of a panel have in common.
@@ -163,6 +180,24 @@ func (d drawing) marks(m measure, s series) (marks []mark) {
 // isEmpty reports whether no run has measured the step.
 func (d drawing) isEmpty() bool {
 	return !slices.ContainsFunc(d.lines, func(s series) bool { return len(d.marks(blocks, s)) > 0 })
+}
+
+// constant returns the value of a measure as a table shows it, and whether all runs of all combinations have that one.
+func (d drawing) constant(m measure) (text string, isConstant bool) {
+	var texts []string
+	for _, s := range d.lines {
+		for _, c := range s.combinations {
+			if spread, ok := c.spreadOf(m, d.step); ok && m.hasRange(spread) {
+				return "", false
+			}
+			if len(c.rowsOf(d.step)) > 0 {
+				texts = append(texts, c.cell(m, d.step))
+			}
+		}
+	}
+
+	texts = slices.Compact(texts)
+	return texts[0], len(texts) == 1
 }
 
 // draw returns the chart of a measure. The values that it should have, if there are any, appear as crosses.

@@ -240,12 +240,46 @@ func TestEachExperimentCanBeDrawn(t *testing.T) {
 			t.Errorf("%s: got %d panels, and %d are omitted", name, len(panels), omitted)
 		}
 
-		for _, panel := range panels {
-			picture := panel.Charts[0].SVG
+		for _, chart := range chartsOf(panels) {
+			picture := chart.SVG
 			hasOnlyNumbers := !bytes.Contains(picture, []byte("NaN")) && !bytes.Contains(picture, []byte("Inf"))
 			if err := xml.Unmarshal(picture, new(struct{})); err != nil || !hasOnlyNumbers || bytes.Count(picture, []byte("</svg>")) != 1 {
 				t.Errorf("%s: got the error %v for\n%s", name, err, picture)
 			}
+		}
+	}
+}
+
+func chartsOf(panels []Panel) (charts []Chart) {
+	for _, p := range panels {
+		charts = append(charts, p.Charts...)
+	}
+	return charts
+}
+
+func TestLineReplacesAChartWithoutAChange(t *testing.T) {
+	for name, tt := range map[string]struct {
+		blocks     [][]int64 // by combination and run
+		isConstant bool
+	}{
+		"equal runs":              {[][]int64{{7, 7}, {7, 7}}, true},
+		"an unfinished one":       {[][]int64{{7, 7}, {}}, true},
+		"the combinations differ": {[][]int64{{7, 7}, {8, 8}}, false},
+		"only the runs differ":    {[][]int64{{6, 8}, {6, 8}}, false},
+	} {
+		e := grid(numbered("x", 2))
+		for i, runs := range tt.blocks {
+			e.Combinations[i].Runs = nil
+			for _, count := range runs {
+				e.Combinations[i].Runs = append(e.Combinations[i].Runs, passedRun(measured("a", count, nil)))
+			}
+		}
+
+		panels, _ := e.Panels()
+		hasLine := slices.Contains(panels[0].Constants, blocks.title+": 7")
+		hasChart := slices.ContainsFunc(panels[0].Charts, func(c Chart) bool { return c.Title == blocks.title })
+		if hasLine != tt.isConstant || hasChart == tt.isConstant {
+			t.Errorf("%s: got the lines %q and %d charts", name, panels[0].Constants, len(panels[0].Charts))
 		}
 	}
 }

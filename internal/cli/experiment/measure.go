@@ -2,6 +2,7 @@ package experiment
 
 import (
 	"slices"
+	"strconv"
 )
 
 // sample is the value of a measure in one row.
@@ -18,6 +19,11 @@ type measure struct {
 	isShare       bool
 	of            func(*Combination, Row) (sample, bool)
 }
+
+func (m measure) format(value float64) string { return strconv.FormatFloat(value, 'f', m.decimals, 64) }
+
+// hasRange reports whether the runs differ in the digits that are shown.
+func (m measure) hasRange(s spread) bool { return m.format(s.low) != m.format(s.high) }
 
 var blocks = measure{header: "BLOCKS", title: "Blocks", of: func(_ *Combination, r Row) (sample, bool) {
 	return sample{value: float64(r.Blocks)}, r.isMeasured

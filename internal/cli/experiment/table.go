@@ -3,7 +3,6 @@ package experiment
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -136,15 +135,18 @@ func (c *Combination) cell(m measure, step int) string {
 		return noValue
 	}
 
-	format := func(v float64) string { return strconv.FormatFloat(v, 'f', m.decimals, 64) }
-	text := format(s.center)
+	text := m.format(s.center)
 	if s.isLowerBound {
 		text = lowerBoundMark + text
 	}
-	if format(s.low) != format(s.high) {
-		text += fmt.Sprintf(" (%s-%s)", format(s.low), format(s.high))
+
+	switch {
+	case !m.hasRange(s):
+		return text
+	case s.low < 0: // a hyphen would look like a minus sign
+		return fmt.Sprintf("%s (%s to %s)", text, m.format(s.low), m.format(s.high))
 	}
-	return text
+	return fmt.Sprintf("%s (%s-%s)", text, m.format(s.low), m.format(s.high))
 }
 
 func (c *Combination) failure() *Failure {
