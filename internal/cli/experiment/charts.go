@@ -59,6 +59,10 @@ type series struct {
 
 // Panels returns the first panels, and the number of those that a report has no room for.
 func (e *Experiment) Panels() (panels []Panel, omitted int) {
+	if len(e.Factors) == 0 { // repeated runs alone have no axis
+		return nil, 0
+	}
+
 	x := newAxis(e.Factors[0])
 	further := e.Factors[min(2, len(e.Factors)):]
 

@@ -56,10 +56,12 @@ func columns(factors []Factor, rows []Row) []column {
 	all = append(all, validatorColumns("won", rows, func(r Row) map[string]int64 { return r.Won })...)
 	all = append(all, validatorColumns("missed", rows, func(r Row) map[string]int64 { return r.Missed })...)
 
-	if len(factors) == 0 {
+	isExperiment := len(factors) > 0 || slices.ContainsFunc(rows, func(r Row) bool { return r.Run > 0 })
+	if !isExperiment {
 		return all
 	}
 	return append(all,
+		column{"run", func(r Row) string { return strconv.Itoa(r.Run) }},
 		textColumn("runVerdict", func(r Row) string { return string(r.RunVerdict) }),
 		textColumn("replay", func(r Row) string { return r.Replay }),
 	)

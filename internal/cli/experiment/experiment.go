@@ -48,18 +48,22 @@ func Describe(factors []Factor, levels Levels) string {
 type Experiment struct {
 	Factors      []Factor
 	Combinations []Combination // in the order of Combine
-	Seeds        int           // how many runs each combination has, unless the experiment was interrupted
+	Repeats      int           // how many runs each combination has, unless the experiment was interrupted
+
+	HasRealNodes bool // the simulator has no processors, so it finds no highest rate
+	HasBaseline  bool // the values of the first factor are compared with its first one
 }
 
 // Combination has the runs with one value of each factor.
 type Combination struct {
 	Levels     Levels
 	Validators []v1alpha1.Validator // of its network's spec
-	Runs       []Run                // those that have finished, by seed
+	Runs       []Run                // those that have finished, by number
 }
 
 // Run is what remains of a finished run.
 type Run struct {
+	Number  int     // from 1; those of all combinations with one number share their seed, or their round
 	Seed    *uint64 // processes have none
 	Verdict v1alpha1.Verdict
 	Rows    []Row // of the steps that have begun
@@ -98,6 +102,7 @@ func (e *Experiment) Rows(test string) (rows []Row) {
 
 			for _, row := range steps {
 				row.Settings = settings
+				row.Run = run.Number
 				row.RunVerdict = run.Verdict
 				row.Replay = run.Replay
 				rows = append(rows, row)

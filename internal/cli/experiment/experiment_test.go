@@ -36,7 +36,7 @@ func TestTableSummarizesTheSeeds(t *testing.T) {
 	stuck := &Load{Waiting: 9, P50Seconds: 0.5, P50IsLowerBound: true, P99Seconds: 0.2}
 	neverBegun := Run{Seed: &seed, Verdict: failed, Replay: "first", Rows: []Row{{Step: "a", Verdict: failed}}}
 
-	e := &Experiment{Factors: []Factor{{Name: "x"}}, Seeds: 3, Combinations: []Combination{
+	e := &Experiment{Factors: []Factor{{Name: "x"}}, Repeats: 3, Combinations: []Combination{
 		{Levels: Levels{"odd"}, Runs: []Run{
 			passedRun(measured("a", 90, fast)), passedRun(measured("a", 1, stuck)), passedRun(measured("a", 2, fast)),
 		}},
@@ -82,7 +82,7 @@ func TestStepsOfUnequalLengthShowIt(t *testing.T) {
 	short.Seconds = 2.1
 	long.Seconds = 20
 
-	e := &Experiment{Factors: []Factor{{Name: "x"}}, Seeds: 1, Combinations: []Combination{
+	e := &Experiment{Factors: []Factor{{Name: "x"}}, Repeats: 1, Combinations: []Combination{
 		{Levels: Levels{"short"}, Runs: []Run{passedRun(short)}}, {Levels: Levels{"long"}, Runs: []Run{passedRun(long)}},
 	}}
 	if got, want := cellsOf(e.Table()), []string{"short | a | Passed | 2.1 | 5", "long | a | Passed | 20.0 | 9"}; !slices.Equal(got, want) {
@@ -190,7 +190,7 @@ func TestCSVHasTextsAsTextsAndNoInventedNumbers(t *testing.T) {
 
 // grid returns an experiment in which the number of blocks is the index of the combination.
 func grid(factors ...Factor) *Experiment {
-	e := &Experiment{Factors: factors, Seeds: 1}
+	e := &Experiment{Factors: factors, Repeats: 1}
 	for i, levels := range Combine(factors) {
 		e.Combinations = append(e.Combinations, Combination{Levels: levels, Runs: []Run{passedRun(measured("a", int64(i), nil))}})
 	}

@@ -12,6 +12,7 @@ type Row struct {
 	Test     string            `json:"test"`
 	Settings map[string]string `json:"settings,omitempty"`
 	Seed     *uint64           `json:"seed,omitempty"` // processes have none
+	Run      int               `json:"run,omitempty"`  // counts the runs of a combination from 1
 	Step     string            `json:"step"`
 	Verdict  v1alpha1.Verdict  `json:"verdict"`
 

@@ -56,8 +56,8 @@ func (e *Experiment) Table() Table {
 		}
 	}
 
-	if e.Seeds > 1 {
-		t.Legend = append(t.Legend, "Each number is the median of the seeds, with their range in parentheses.")
+	if e.Repeats > 1 {
+		t.Legend = append(t.Legend, "Each number is the median of the runs, with their range in parentheses.")
 	}
 	if t.hasLowerBound(len(measures)) {
 		t.Legend = append(t.Legend, lowerBoundMark+" marks a lower bound: the age of transfers that still wait.")
@@ -119,7 +119,7 @@ func (e *Experiment) count(counts map[v1alpha1.Verdict]int) string {
 	for _, verdict := range []v1alpha1.Verdict{v1alpha1.VerdictPassed, v1alpha1.VerdictFailed, v1alpha1.VerdictError, skipped} {
 		switch {
 		case counts[verdict] == 0:
-		case e.Seeds == 1:
+		case e.Repeats == 1:
 			texts = append(texts, string(verdict))
 		default:
 			texts = append(texts, fmt.Sprintf("%d %s", counts[verdict], verdict))

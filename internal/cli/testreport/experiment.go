@@ -72,7 +72,7 @@ func cells(texts []string) (row []any) {
 func (r *Run) Outcome() string {
 	e := r.Experiment
 	finished, passed := e.Count()
-	planned := len(e.Combinations) * e.Seeds
+	planned := len(e.Combinations) * e.Repeats
 
 	switch {
 	case finished < planned:
