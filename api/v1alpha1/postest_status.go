@@ -200,6 +200,11 @@ type TestLoadStatus struct {
 	// committed is the number of transfers in blocks.
 	Committed int64 `json:"committed"`
 
+	// committedInStep is the number of transfers in the blocks after fromHeight, up to height. Unlike committed, it
+	// has none from before the step. Divided by duration, it is the step's rate. It is absent before release 0.10.0.
+	// +optional
+	CommittedInStep *int64 `json:"committedInStep,omitempty"`
+
 	// rejected counts rejections because of overload. These transfers are sent again.
 	Rejected int64 `json:"rejected"`
 

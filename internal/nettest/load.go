@@ -51,7 +51,7 @@ func (m loadMeter) measure(sample *v1alpha1.TestSample) {
 		seen.Load = &v1alpha1.TestLoadCounters{Instance: m.instance()}
 	}
 	if s.Load == nil {
-		s.Load = &v1alpha1.TestLoadStatus{}
+		s.Load = &v1alpha1.TestLoadStatus{CommittedInStep: new(int64)}
 	}
 
 	// What happens before faults take effect must not be counted as if it had happened in spite of them.
@@ -61,7 +61,7 @@ func (m loadMeter) measure(sample *v1alpha1.TestSample) {
 	}
 
 	if overall := seen.Overall; overall != nil {
-		overall.Load = cmp.Or(overall.Load, &v1alpha1.TestLoadStatus{})
+		overall.Load = cmp.Or(overall.Load, &v1alpha1.TestLoadStatus{CommittedInStep: new(int64)})
 		totals.addSince(before, overall.Load)
 		overall.Load.Waiting = totals.Due - totals.Committed
 		totals.setLatency(overall.Load, nil)

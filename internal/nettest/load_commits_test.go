@@ -2,7 +2,11 @@ package nettest_test
 
 import (
 	"testing"
+	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/nettest"
 )
 
@@ -46,6 +50,9 @@ func TestCommitsCountForTheStepOfTheirBlock(t *testing.T) {
 		if a, b := p.result.Steps[0].Load.Committed, p.step().Load.Committed; a != tt.a || b != tt.b {
 			t.Errorf("%s: the steps have %d and %d transfers, want %d and %d", name, a, b, tt.a, tt.b)
 		}
+		if a, b := *p.result.Steps[0].Load.CommittedInStep, *p.step().Load.CommittedInStep; a != 10 || b != 40 {
+			t.Errorf("%s: the steps' own blocks have %d and %d transfers, want 10 and 40", name, a, b)
+		}
 	}
 }
 
@@ -61,6 +68,11 @@ func TestCommitsCountForAStepThatHasEnded(t *testing.T) {
 	p.poll(pollInterval)
 	if a, b := p.result.Steps[0].Load.Committed, p.step().Load.Committed; a != 10 || b != 0 {
 		t.Errorf("the steps have %d and %d transfers, want 10 and 0", a, b)
+	}
+
+	a := &p.result.Steps[0]
+	if rate, _ := nettest.CommittedPerSecond(a); rate != 10/a.Duration.Seconds() {
+		t.Errorf("10 transfers in %v give a rate of %v", a.Duration, rate)
 	}
 }
 
@@ -78,5 +90,27 @@ func TestCommitsBeforeFaultsAreNotLeftToALaterStep(t *testing.T) {
 
 	if a, b := p.result.Steps[0].Load.Committed, p.step().Load.Committed; a != 0 || b != 0 {
 		t.Errorf("the steps have %d and %d transfers, want none", a, b)
+	}
+}
+
+func TestRateOfAStep(t *testing.T) {
+	load := &v1alpha1.TestLoadStatus{Committed: 70, CommittedInStep: new(int64(40))}
+	long := metav1.Duration{Duration: 4 * time.Second}
+
+	for name, tt := range map[string]struct {
+		step    v1alpha1.TestStepStatus
+		rate    float64
+		isKnown bool
+	}{
+		"its own blocks":         {v1alpha1.TestStepStatus{Height: 2, Duration: long, Load: load}, 10, true},
+		"with a block in flight": {v1alpha1.TestStepStatus{Height: 2, InFlight: 1, Duration: long, Load: load}, 10, true},
+		"only blocks in flight":  {v1alpha1.TestStepStatus{Height: 2, InFlight: 2, Duration: long, Load: load}, 0, true},
+		"no duration":            {v1alpha1.TestStepStatus{Height: 2, Load: load}, 0, false},
+		"no load":                {v1alpha1.TestStepStatus{Height: 2, Duration: long}, 0, false},
+		"an older status":        {v1alpha1.TestStepStatus{Height: 2, Duration: long, Load: &v1alpha1.TestLoadStatus{Committed: 70}}, 0, false},
+	} {
+		if rate, isKnown := nettest.CommittedPerSecond(&tt.step); rate != tt.rate || isKnown != tt.isKnown {
+			t.Errorf("%s: got %v and %v, want %v and %v", name, rate, isKnown, tt.rate, tt.isKnown)
+		}
 	}
 }

@@ -1,6 +1,7 @@
 package nettest_test
 
 import (
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -39,12 +40,12 @@ func loadWithTotals(totals *nettest.LoadTotals) hook {
 }
 
 func TestLoadCountsForTheStepAndTheWholeTest(t *testing.T) {
-	whole := v1alpha1.TestLoadStatus{Due: 25, Sent: 21, Committed: 8, Rejected: 3, Waiting: 17}
+	whole := v1alpha1.TestLoadStatus{Due: 25, Sent: 21, Committed: 8, CommittedInStep: new(int64(8)), Rejected: 3, Waiting: 17}
 
 	// Transfers before the faults of a step are confirmed do not count for it.
 	for fields, want := range map[string]v1alpha1.TestLoadStatus{
 		"for: 1m":      whole,
-		"stop: [dave]": {Due: 13, Sent: 11, Committed: 8, Rejected: 2, Waiting: 17},
+		"stop: [dave]": {Due: 13, Sent: 11, Committed: 8, CommittedInStep: new(int64(8)), Rejected: 2, Waiting: 17},
 	} {
 		totals := nettest.LoadTotals{Due: 12, Sent: 10, Rejected: 1}
 		p := newPollFixture(t, "load: {rate: 10}\n"+`always: "true"`+"\nsteps: [{name: a, "+fields+"}]")
@@ -56,10 +57,10 @@ func TestLoadCountsForTheStepAndTheWholeTest(t *testing.T) {
 		p.addBlocks(1)
 		p.poll(time.Second)
 
-		if got := *p.step().Load; got != want {
+		if got := *p.step().Load; !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: the step has %+v, want %+v", fields, got, want)
 		}
-		if got := *p.result.Network.Overall.Load; got != whole || recorderSample(p).Committed != 8 {
+		if got := *p.result.Network.Overall.Load; !reflect.DeepEqual(got, whole) || recorderSample(p).Committed != 8 {
 			t.Errorf("%s: the test has %+v, and its last sample %+v", fields, got, recorderSample(p))
 		}
 	}

@@ -21,7 +21,7 @@ var flagPerNode = cel.MapType(cel.StringType, cel.BoolType)
 
 var expressions = expression.New("expression", "blocks >= 5 && lag == 0",
 	"an expression is a CEL condition without macros. It can use the ints height, blocks, lag, maxRound, pool, "+
-		"equivocations, load.sent, load.committed and load.rejected, the doubles onlineStake and load.slowdown, "+
+		"equivocations, load.sent, load.committed and load.rejected, the doubles onlineStake, load.perSecond and load.slowdown, "+
 		"the durations maxBlockTime, load.p50 and load.p99, which are compared with values such as duration('10s'), "+
 		"the bool fair, and won, missed, restarts, heights and stake, which have a number per node, as in won.alice >= 1. "+
 		"balance has one per dev account. With staking, there are also the int burned; jailed, banned, ownStake, "+
@@ -36,6 +36,7 @@ var expressions = expression.New("expression", "blocks >= 5 && lag == 0",
 		"balance": perNode, "delegated": perNode, "unbonding": perNode,
 		"load.sent": cel.IntType, "load.committed": cel.IntType, "load.rejected": cel.IntType,
 		"load.p50": cel.DurationType, "load.p99": cel.DurationType, "load.slowdown": cel.DoubleType,
+		"load.perSecond": cel.DoubleType,
 	})
 
 var (
@@ -91,6 +92,9 @@ func (v variables) of(s *v1alpha1.TestStepStatus, isPolled bool) values {
 		known["load.sent"] = load.Sent
 		known["load.committed"] = load.Committed
 		known["load.rejected"] = load.Rejected
+	}
+	if rate, isKnown := CommittedPerSecond(s); isKnown {
+		known["load.perSecond"] = rate
 	}
 	return values{known: known, span: s, load: load, baseLatency: v.baseLatency()}
 }

@@ -58,7 +58,7 @@ func TestRecordsOfOthersAreLeftOut(t *testing.T) {
 
 	html := filepath.Join(t.TempDir(), "report.html")
 	args := []string{"--report", html, "--", buildApp(t), "-test.run=TestPay"}
-	testRun{network: "testdata/staking.yaml", spec: spec, args: args}.expect(t, 0, `, load: \d+ transfers`)
+	testRun{network: "testdata/staking.yaml", spec: spec, args: args}.expect(t, 0, `, load: [\d.]+ per second`)
 
 	expectInFile(t, html, `(?s)Records of the command: 1<.*<td>dev0</td><td>50 tokens to dev1</td>`)
 }

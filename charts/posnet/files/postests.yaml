@@ -845,6 +845,14 @@ spec:
                             description: committed is the number of transfers in blocks.
                             format: int64
                             type: integer
+                          committedInStep:
+                            description: committedInStep is the number of transfers
+                              in the blocks after fromHeight, up to height. Unlike
+                              committed, it has none from before the step. Divided
+                              by duration, it is the step's rate. It is absent before
+                              release 0.10.0.
+                            format: int64
+                            type: integer
                           due:
                             description: due is the number of transfers that the rate
                               required.
@@ -963,6 +971,14 @@ spec:
                         properties:
                           committed:
                             description: committed is the number of transfers in blocks.
+                            format: int64
+                            type: integer
+                          committedInStep:
+                            description: committedInStep is the number of transfers
+                              in the blocks after fromHeight, up to height. Unlike
+                              committed, it has none from before the step. Divided
+                              by duration, it is the step's rate. It is absent before
+                              release 0.10.0.
                             format: int64
                             type: integer
                           due:
@@ -1333,6 +1349,13 @@ spec:
                       properties:
                         committed:
                           description: committed is the number of transfers in blocks.
+                          format: int64
+                          type: integer
+                        committedInStep:
+                          description: committedInStep is the number of transfers
+                            in the blocks after fromHeight, up to height. Unlike committed,
+                            it has none from before the step. Divided by duration,
+                            it is the step's rate. It is absent before release 0.10.0.
                           format: int64
                           type: integer
                         due:

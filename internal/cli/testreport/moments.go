@@ -198,7 +198,7 @@ func (m *moment) facts(hasLoad bool) []string {
 		load := v1alpha1.TestLoadStatus{Committed: sum.Committed, P50: sum.P50, P99: sum.P99}
 		load.P50IsLowerBound = sum.Committed == 0
 		load.P99IsLowerBound = sum.Committed == 0
-		facts = append(facts, describeLoad(&load))
+		facts = append(facts, describeLoad(&v1alpha1.TestStepStatus{Load: &load}))
 	}
 	return facts
 }

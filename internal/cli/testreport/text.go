@@ -14,6 +14,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/cli/output"
+	"github.com/posnet/posnet/internal/nettest"
 )
 
 // Progress prints a run while it lasts, and its result. It is safe for concurrent use, but only one goroutine may
@@ -130,7 +131,7 @@ func stepLine(s *v1alpha1.TestStepStatus, nameWidth int) string {
 	line := fmt.Sprintf("%-7s %-*s %6s  %s",
 		cmp.Or(s.Verdict, "running"), nameWidth, s.Name, s.Duration.Round(100*time.Millisecond), describeHeights(s))
 	if s.Load != nil {
-		line += ", " + describeLoad(s.Load)
+		line += ", " + describeLoad(s)
 	}
 	return line
 }
@@ -145,11 +146,17 @@ func describeHeights(s *v1alpha1.TestStepStatus) string {
 }
 
 // describeLoad names the load, because the user's command can send transfers too.
-func describeLoad(l *v1alpha1.TestLoadStatus) string {
+// A span without a rate has its count instead.
+func describeLoad(s *v1alpha1.TestStepStatus) string {
+	l := s.Load
 	text := fmt.Sprintf("load: %d transfers", l.Committed)
-	if l.Committed == 0 {
+	switch rate, isKnown := nettest.CommittedPerSecond(s); {
+	case l.Committed == 0:
 		text = "load: no transfers"
+	case isKnown:
+		text = fmt.Sprintf("load: %.1f per second", rate)
 	}
+
 	if l.Waiting > l.Committed {
 		text += fmt.Sprintf(", %d waiting", l.Waiting)
 	}
