@@ -189,6 +189,10 @@ func TestInvalidExperimentRunsNothing(t *testing.T) {
 		"--vary=latency=0 --csv=tests.yaml":                    "tests.yaml",
 		"--vary=load.rate=" + many + " --vary=latency=" + many: "1000",
 		"--csv=results.csv":                                    "--vary",
+		"--runs=2":                                             "--seeds",
+		"--seeds=2 --simulate=false":                           "--runs",
+		"--runs=0 --simulate=false":                            "--runs",
+		"--runs=10001 --simulate=false":                        "10000",
 		"--rate=0":                                             "--rate",
 	} {
 		out, err := posnet(t.Context(), strings.Fields("test -f tests.yaml --simulate "+flags)...)

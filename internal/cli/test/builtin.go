@@ -35,6 +35,7 @@ func (f *testFlags) applyDefaults(cmd *cobra.Command) error {
 	f.hasRepeatFlag = cmd.Flags().Changed("repeat")
 	f.hasRateFlag = cmd.Flags().Changed("rate")
 	f.hasSeedsFlag = cmd.Flags().Changed("seeds")
+	f.hasRunsFlag = cmd.Flags().Changed("runs")
 	f.hasLatencyFlag = cmd.Flags().Changed("latency")
 
 	if len(f.Files) > 0 {

@@ -28,7 +28,8 @@ To compare settings, repeat --vary. Each test then runs with each combination of
 the values, and with the same seeds. A table shows the medians, --report has
 charts, and --csv all numbers. A combination that fails does not stop the
 others. Write values with commas as a YAML list: --vary 'NAME=[A, B]'.
-"posnet manual experiments" has examples.
+With real nodes, --runs repeats each combination, and reverses their order in
+every second round. "posnet manual experiments" has examples.
 
 To test your own build of the node, use --node with --conformance. A built-in
 test then runs your build next to three standard nodes. That test brings its own

@@ -30,8 +30,8 @@ type testFlags struct {
 	dir   string
 	nodes []string
 	specs []string
-	vary  []string
 	rate  int
+	experimentFlags
 	simulationFlags
 	portFlags
 	hasRepeatFlag, hasRateFlag bool
@@ -73,9 +73,8 @@ func NewTest() *cobra.Command {
 	cmd.Flags().StringArrayVar(&f.specs, "spec", nil,
 		"settings to merge into the spec of each network, in YAML or JSON; can be repeated")
 	cmd.Flags().IntVar(&f.rate, "rate", 0, "transfers per second of the load, instead of spec.load.rate of each test")
-	cmd.Flags().StringArrayVar(&f.vary, "vary", nil,
-		"NAME=VALUE,VALUE: run with each value of latency, load.rate or a field of the network's spec; can be repeated")
-	cmd.Flags().StringVar(&f.csv, "csv", "", "write a row for each combination, seed and step to this file")
+	f.addExperimentFlags(cmd.Flags())
+	cmd.Flags().StringVar(&f.csv, "csv", "", "write a row for each combination, run and step to this file")
 	cmd.Flags().StringArrayVar(&f.nodes, "node", nil, validator.ProgramFlagHelp)
 	cmd.Flags().BoolVar(&f.conformance, "conformance", false,
 		"check that each program of --node keeps the rules of the protocol, instead of running the tests in the files")
@@ -93,15 +92,15 @@ func (f *testFlags) runTests(cmd *cobra.Command) ([]*testreport.Run, error) {
 	}
 
 	err := cmp.Or(
-		f.Check(cmd), f.checkSimulationFlags(), f.checkConformanceFlags(), f.checkVaryFlags(), f.checkRate(), f.checkPorts(),
-		f.parsePrograms(), f.FindCommand())
+		f.Check(cmd), f.checkSimulationFlags(), f.checkConformanceFlags(), f.checkExperimentFlags(), f.checkRate(),
+		f.checkPorts(), f.parsePrograms(), f.FindCommand())
 	if err != nil {
 		return nil, err
 	}
 	if f.edits, err = local.ParseSpecEdits(f.specs, f.errs); err != nil {
 		return nil, err
 	}
-	if len(f.vary) > 0 {
+	if f.isExperiment() {
 		return f.runExperiments(cmd)
 	}
 

@@ -90,6 +90,9 @@ func (f *testFlags) experimentArgs() (args []string) {
 	if len(f.vary) > 0 && f.seeds > 1 {
 		args = append(args, "--seeds", strconv.Itoa(f.seeds))
 	}
+	if f.hasRunsFlag {
+		args = append(args, "--runs", strconv.Itoa(f.runs))
+	}
 	for _, factor := range f.vary {
 		args = append(args, "--vary", factor)
 	}

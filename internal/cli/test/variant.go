@@ -1,0 +1,86 @@
+package test
+
+import (
+	"context"
+
+	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/cli/experiment"
+	"github.com/posnet/posnet/internal/cli/testreport"
+	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/simnet"
+)
+
+// variant is a test with one combination of --vary.
+type variant struct {
+	testCase
+	flags  *testFlags
+	levels experiment.Levels
+}
+
+// loadVariants checks all combinations, and returns those of each test.
+func (f *testFlags) loadVariants(factors []experiment.Factor) (tests [][]variant, err error) {
+	if !f.isBuiltIn { // no setting is to blame for an invalid file
+		if _, err := f.readFiles(); err != nil {
+			return nil, err
+		}
+	}
+	f.errs = distinctWriter{f.errs, map[string]bool{}}
+
+	combinations := experiment.Combine(factors)
+	for _, levels := range combinations {
+		var cases []testCase
+		flags, err := f.with(factors, levels)
+		if err == nil {
+			cases, err = flags.loadCases(f.errs)
+		}
+		if err != nil && len(factors) == 0 {
+			return nil, err
+		}
+		if err != nil {
+			return nil, usage.Errorf("--vary with %.300s: %v", experiment.Describe(factors, levels), err)
+		}
+
+		if tests == nil {
+			tests = make([][]variant, len(cases))
+		}
+		if f.repeats() > maxReportedSeeds/len(combinations)/len(cases) {
+			return nil, usage.Errorf("%s with %s and %s are more than %d runs: use fewer values or %ss",
+				printable.Count(len(cases), "test"), printable.Count(len(combinations), "combination"),
+				printable.Count(f.repeats(), f.repeatNoun()), maxReportedSeeds, f.repeatNoun())
+		}
+
+		for i, c := range cases {
+			tests[i] = append(tests[i], variant{c, flags, levels})
+		}
+	}
+
+	return tests, nil
+}
+
+// simulateVariant is the variantRunner of the simulator. All variants use the same seeds.
+func simulateVariant(ctx context.Context, v variant, round int, _ *testreport.Progress) (*testreport.Run, experiment.Run) {
+	seed := v.flags.seed + uint64(round)
+
+	var recorder experiment.Recorder
+	o := v.flags.simulation(v.testCase, seed)
+	o.OnUpdate = recorder.Observe
+
+	r := v.flags.newRun(o.Test, seed)
+	if err := simnet.Run(ctx, o); err != nil {
+		r.Abort(err.Error())
+	}
+	return r, experiment.Run{Seed: &seed, Rows: recorder.Rows(r.Test, &seed)}
+}
+
+// runVariantProcesses is the variantRunner with a process for each node.
+func runVariantProcesses(ctx context.Context, v variant, _ int, p *testreport.Progress) (*testreport.Run, experiment.Run) {
+	var recorder experiment.Recorder
+	v.onUpdate = recorder.Observe
+	v.network = v.network.DeepCopy() // later rounds need it unchanged
+
+	r := v.flags.newRun(v.test.DeepCopy(), v.flags.seed)
+	if err := v.flags.runProcesses(ctx, v.testCase, r, p); err != nil {
+		r.Abort(err.Error())
+	}
+	return r, experiment.Run{Rows: recorder.Rows(r.Test, nil)}
+}
