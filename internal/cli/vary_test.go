@@ -193,7 +193,9 @@ func TestInvalidExperimentRunsNothing(t *testing.T) {
 		"--seeds=2 --simulate=false":                           "--runs",
 		"--runs=0 --simulate=false":                            "--runs",
 		"--runs=10001 --simulate=false":                        "10000",
-		"--rate=0":                                             "--rate",
+		"--baseline":                                           "--vary",
+		"--baseline --vary=load.rate=5 --vary=latency=0,1ms":   "two values",
+		"--rate=0": "--rate",
 	} {
 		out, err := posnet(t.Context(), strings.Fields("test -f tests.yaml --simulate "+flags)...)
 		if usage.ExitCode(err) != usage.ExitUsage || !strings.Contains(err.Error(), quoted) || out != "" {

@@ -29,7 +29,9 @@ the values, and with the same seeds. A table shows the medians, --report has
 charts, and --csv all numbers. A combination that fails does not stop the
 others. Write values with commas as a YAML list: --vary 'NAME=[A, B]'.
 With real nodes, --runs repeats each combination, and reverses their order in
-every second round. "posnet manual experiments" has examples.
+every second round. --baseline compares each value of the first --vary with its
+first value, and does not change the exit code. "posnet manual experiments" has
+examples.
 
 To test your own build of the node, use --node with --conformance. A built-in
 test then runs your build next to three standard nodes. That test brings its own

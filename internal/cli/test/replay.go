@@ -93,6 +93,9 @@ func (f *testFlags) experimentArgs() (args []string) {
 	if f.hasRunsFlag {
 		args = append(args, "--runs", strconv.Itoa(f.runs))
 	}
+	if f.baseline {
+		args = append(args, "--baseline")
+	}
 	for _, factor := range f.vary {
 		args = append(args, "--vary", factor)
 	}

@@ -26,6 +26,7 @@ type sweep struct {
 	rounds       int // each runs all variants once
 	runVariant   variantRunner
 	hasRealNodes bool
+	hasBaseline  bool
 	progress     *testreport.Progress
 
 	mu       sync.Mutex
@@ -111,7 +112,7 @@ func (s *sweep) keep(ctx context.Context, i int, r *testreport.Run, kept experim
 
 // report completes the run that stands for the whole experiment, and prints it.
 func (s *sweep) report(r *testreport.Run, interruption error) {
-	e := &experiment.Experiment{Factors: s.factors, Repeats: s.rounds, HasRealNodes: s.hasRealNodes}
+	e := &experiment.Experiment{Factors: s.factors, Repeats: s.rounds, HasRealNodes: s.hasRealNodes, HasBaseline: s.hasBaseline}
 	for i, v := range s.variants {
 		c := experiment.Combination{Levels: v.levels, Validators: v.network.Spec.Validators}
 		for _, run := range s.runs[i*s.rounds : (i+1)*s.rounds] {
