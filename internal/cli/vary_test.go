@@ -52,6 +52,7 @@ func TestCombinationIsTheTestWithItsFlags(t *testing.T) {
 					"latency": latency, "load.rate": "9", "validators.bob.stake": "5", "validators.bob.replicas": "2", "builder.when": rule,
 				}
 				row.Stake = map[string]int64{"alice": 1, "bob": 5, "bob-1": 5}
+				row.Run = int(*row.Seed) - 2
 				row.RunVerdict = v1alpha1.VerdictPassed
 				want = append(want, row)
 			}
