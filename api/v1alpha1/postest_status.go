@@ -170,6 +170,15 @@ type TestStepStatus struct {
 	// +optional
 	MaxRound int64 `json:"maxRound,omitempty"`
 
+	// failedRounds is the number of rounds that ended without a block, also at a height that is not committed yet.
+	// +optional
+	FailedRounds int64 `json:"failedRounds,omitempty"`
+
+	// measures are the values of spec.measures at the end of the step, as decimal numbers such as 0.25 or 1e+06. A
+	// measure is absent if it has no finite value, for example after a division by zero.
+	// +optional
+	Measures map[string]string `json:"measures,omitempty"`
+
 	// wiped lists the validators whose data the step has deleted.
 	// +optional
 	// +listType=atomic

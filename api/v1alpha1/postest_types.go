@@ -30,7 +30,7 @@ type PosTest struct {
 
 	// spec is the test. It is immutable.
 	// +required
-	// +kubebuilder:validation:XValidation:rule="self.network == oldSelf.network && has(self.always) == has(oldSelf.always) && has(self.load) == has(oldSelf.load) && (!has(self.load) || self.load == oldSelf.load) && (has(self.steps) ? self.steps.map(s, s.name) : []) == (has(oldSelf.steps) ? oldSelf.steps.map(s, s.name) : [])",message="a test runs once and is immutable; create a new one with another name"
+	// +kubebuilder:validation:XValidation:rule="self.network == oldSelf.network && has(self.always) == has(oldSelf.always) && has(self.measures) == has(oldSelf.measures) && has(self.load) == has(oldSelf.load) && (!has(self.load) || self.load == oldSelf.load) && (has(self.steps) ? self.steps.map(s, s.name) : []) == (has(oldSelf.steps) ? oldSelf.steps.map(s, s.name) : [])",message="a test runs once and is immutable; create a new one with another name"
 	Spec PosTestSpec `json:"spec"`
 
 	// status is the progress and the result. Until the operator writes it, observedGeneration is -1.
@@ -72,6 +72,16 @@ type PosTestSpec struct {
 	// +kubebuilder:validation:MaxLength=1024
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="a test runs once and is immutable; create a new one with another name"
 	Always string `json:"always,omitempty"`
+
+	// measures are up to ten named CEL expressions, each with a number as its result. They are evaluated at the end of
+	// each step with the variables of "after", and never affect the verdict. A name has up to 32 letters, digits and
+	// underscores, and begins with a letter.
+	// +optional
+	// +kubebuilder:validation:MinProperties=1
+	// +kubebuilder:validation:MaxProperties=10
+	// +kubebuilder:validation:XValidation:rule="self.all(name, name.matches('^[A-Za-z][A-Za-z0-9_]{0,31}$'))",message="the name of a measure has up to 32 letters, digits and underscores, and begins with a letter, as in greedyShare"
+	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="a test runs once and is immutable; create a new one with another name"
+	Measures map[string]string `json:"measures,omitempty"`
 
 	// steps lists up to 50 steps, which run one after another. Without steps, the test waits for some blocks.
 	// +optional

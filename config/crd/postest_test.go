@@ -43,6 +43,11 @@ func TestImmutableTest(t *testing.T) {
 	check("network: a, load: {rate: 2}", "network: a, load: {rate: 1}", false)
 	check("network: a", "network: a, always: a", false)
 	check("network: a, always: b", "network: a, always: a", false)
+	check("network: a", "network: a, measures: {m: a}", false)
+	check("network: a, measures: {m: a}", "network: a", false)
+	check("network: a, measures: {m: a}", "network: a, measures: {m: b}", false)
+	check("network: a, measures: {m: a}", "network: a, measures: {m: a, k: a}", false)
+	check("network: a, measures: {m: a, k: b}", "network: a, measures: {k: b, m: a}", true)
 
 	// Each field has its own rule, so a new field needs one, too.
 	formats := map[string]string{

@@ -29,6 +29,14 @@ func (c chainState) totalWeight() (total int64) {
 	return total
 }
 
+// largestWeight returns that of a node of the test. The weights of all other validators are only known as a sum.
+func (c chainState) largestWeight() (largest int64) {
+	for _, n := range c.nodes {
+		largest = max(largest, c.Weights[n.Name])
+	}
+	return largest
+}
+
 // apply advances the state by the events of a block, unless it has them already.
 func (c chainState) apply(b *Block) {
 	if !b.HasEvents || toInt64(b.Height) <= c.Height {

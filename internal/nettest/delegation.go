@@ -121,7 +121,7 @@ func (s *step) accountNames(list []*expression.Expression) (names []string) {
 
 // accounts returns those that are read during a step, by name; nil: there are none.
 func (t *Test) accounts(s *step) (accounts map[string]types.Account) {
-	for _, name := range s.accountNames(t.expressions(s)) {
+	for _, name := range s.accountNames(t.readers(s)) {
 		if key, ok := topology.DevKeyByName(name); ok {
 			set(&accounts, name, types.KeyedAccount(key.Public()))
 		}
@@ -131,7 +131,7 @@ func (t *Test) accounts(s *step) (accounts map[string]types.Account) {
 
 func (t *Test) ledgerOrders(s *step, seen *v1alpha1.TestedNetwork) LedgerOrders {
 	o := LedgerOrders{Accounts: t.accounts(s)}
-	o.Staking = slices.ContainsFunc(t.expressions(s), func(e *expression.Expression) bool {
+	o.Staking = slices.ContainsFunc(t.readers(s), func(e *expression.Expression) bool {
 		return uses(e, poolVariables...)
 	})
 

@@ -71,7 +71,9 @@ func (f inFlight) countRecords() {
 // No more of them can have been committed under the faults than the blocks that count have records.
 func (f inFlight) load(s *v1alpha1.TestStepStatus) *v1alpha1.TestLoadStatus {
 	seen := f.status.Network
-	if s.Load == nil || seen.Counted == nil || s == seen.Overall {
+	_, current := f.step()
+	isSuperseded := s != current && current.StartTime != nil // Counted describes the last step that has started
+	if s.Load == nil || seen.Counted == nil || s == seen.Overall || isSuperseded {
 		return s.Load
 	}
 

@@ -14,7 +14,11 @@ import (
 const maxInputs = 64
 
 // spanVariables count from the start of a step, or from that of the test in spec.always. So do those of the load.
-var spanVariables = []string{"blocks", "maxBlockTime", "maxRound", "won", "missed"}
+var spanVariables = []string{"blocks", "maxBlockTime", "maxRound", "failedRounds", "won", "missed"}
+
+func isSpanVariable(name string) bool {
+	return slices.Contains(spanVariables, name) || strings.HasPrefix(name, loadPrefix)
+}
 
 // inputLog keeps the last change of each value that the expressions of a test read.
 type inputLog struct{ *view }
@@ -27,7 +31,7 @@ const (
 
 func (l inputLog) scope(input expression.Input, span *v1alpha1.TestStepStatus) string {
 	switch {
-	case !slices.Contains(spanVariables, input.Variable) && !strings.HasPrefix(input.Variable, loadPrefix):
+	case !isSpanVariable(input.Variable):
 		return ""
 	case span == l.status.Network.Overall:
 		return scopeTest

@@ -86,9 +86,9 @@ func (j *judge) findGap(changes []change) outcome {
 
 	reason := fmt.Sprintf("the events after height %d were not read in time", j.status.Network.Height)
 	switch {
-	case j.current.always != nil && uses(j.current.always, "jailed", "stake"):
+	case j.current.always != nil && uses(j.current.always, "jailed", "stake", "largestStake"):
 		return j.giveUp(j.check(j.span.Name, checkAlways), reason)
-	case j.test.always != nil && uses(j.test.always, "jailed", "stake"):
+	case j.test.always != nil && uses(j.test.always, "jailed", "stake", "largestStake"):
 		return j.giveUp(j.check("", checkAlways), reason)
 	}
 	return outcome{}
@@ -216,6 +216,7 @@ func (j *judge) endStep(values values, always result) outcome {
 	}
 
 	j.passed = outcome{verdict: v1alpha1.VerdictPassed, message: loadMeter{j.view}.describeShortfall(j.span)}
+	measurer{j.vars}.endStep()
 	j.end(j.span)
 	return outcome{}
 }

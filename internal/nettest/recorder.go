@@ -125,14 +125,15 @@ func countBlocks(s *v1alpha1.TestStepStatus) int64 { return max(0, s.Height-s.Fr
 
 func (r *recorder) applyRound(round int64) {
 	seen := r.status.Network
-	isNew := round > seen.Round
-	r.sample.FailedRounds += max(0, round-seen.Round)
+	failed := max(0, round-seen.Round) // the earlier rounds of this height are counted already
+	r.sample.FailedRounds += failed
 	seen.Round = max(seen.Round, round)
 
 	for _, s := range r.spans {
 		isInFlight := seen.Height < s.FromHeight+s.InFlight // its earlier rounds failed without the faults
-		if s.StartTime != nil && (isNew || !isInFlight) {
+		if s.StartTime != nil && (failed > 0 || !isInFlight) {
 			s.MaxRound = max(s.MaxRound, round)
+			s.FailedRounds += failed
 		}
 	}
 }

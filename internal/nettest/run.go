@@ -181,6 +181,7 @@ func (r *run) updateStep() {
 
 	j := &judge{recorder: newRecorder(r.view, changes), current: current, span: s, wasDue: wasDue}
 	j.vars = r.prepareVariables(changes)
+	earlierCommits := measurer{j.vars}.earlierCommits()
 	loadMeter{r.view}.measure(&j.sample)
 	inFlight{r.view}.countRecords()
 
@@ -192,6 +193,7 @@ func (r *run) updateStep() {
 		j.applyAll(changes)
 	}
 	j.finish()
+	measurer{j.vars}.revise(earlierCommits)
 
 	if o.verdict == "" {
 		o = wipeGuard{r.view}.review()
@@ -201,6 +203,9 @@ func (r *run) updateStep() {
 		o = r.continueStep(j)
 	}
 	if o.verdict != "" {
+		if s.EndTime == nil { // otherwise it has passed at an earlier moment, and has its measures
+			measurer{j.vars}.endStep()
+		}
 		r.conclude(paceWatch{r.view}.excuse(o), broken.verdict == "")
 	}
 }

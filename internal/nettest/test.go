@@ -20,7 +20,8 @@ type Test struct {
 	name, network string
 	load          *v1alpha1.TestLoad
 	always        *expression.Expression // of the whole test; nil: none
-	steps         []step                 // those of the spec, and the final check
+	measures      []measure
+	steps         []step // those of the spec, and the final check
 
 	// idle replaces a test without steps on a network that makes no blocks for it; nil: the test has steps.
 	idle *Test
@@ -46,6 +47,19 @@ func (t *Test) expressions(s *step) []*expression.Expression {
 		return s.expressions()
 	}
 	return append(s.expressions(), t.always)
+}
+
+// readers returns the expressions whose variables a driver must poll during a step.
+func (t *Test) readers(s *step) []*expression.Expression {
+	list := t.expressions(s)
+	if s.isFinal {
+		return list
+	}
+
+	for _, m := range t.measures {
+		list = append(list, m.expression)
+	}
+	return list
 }
 
 // keysOf returns the names that expressions look up.
@@ -104,6 +118,7 @@ func New(t *v1alpha1.PosTest) (*Test, field.ErrorList) {
 func newTest(t *v1alpha1.PosTest, steps ...v1alpha1.TestStep) (*Test, field.ErrorList) {
 	out := &Test{name: t.Name, network: t.Spec.Network, load: t.Spec.Load}
 	var errs field.ErrorList
+	out.measures, errs = out.compileMeasures(t.Spec.Measures)
 
 	var err error
 	if out.always, err = out.compile(t.Spec.Always, 0); err != nil {
@@ -164,13 +179,23 @@ func (t *Test) compile(text string, stepIndex int) (*expression.Expression, erro
 	if err != nil {
 		return nil, err
 	}
-	if i := slices.IndexFunc(e.Variables(), func(name string) bool { return strings.HasPrefix(name, loadPrefix) }); i >= 0 && t.load == nil {
-		return nil, fmt.Errorf("expression %q: %s requires spec.load", text, e.Variables()[i])
+	if err := t.validateVariables(e); err != nil {
+		return nil, err
 	}
 	if stepIndex == 0 && uses(e, "load.slowdown") {
 		return nil, fmt.Errorf("expression %q: load.slowdown is relative to the first step, where it is always 1: "+
 			"add a step without faults, and use it in a later one", text)
 	}
 
-	return e, validateLookups(e)
+	return e, nil
+}
+
+// validateVariables checks what does not depend on the step or the network.
+func (t *Test) validateVariables(e *expression.Expression) error {
+	for _, name := range e.Variables() {
+		if strings.HasPrefix(name, loadPrefix) && t.load == nil {
+			return fmt.Errorf("expression %q: %s requires spec.load", e, name)
+		}
+	}
+	return validateLookups(e)
 }

@@ -81,10 +81,17 @@ func (t *Test) CheckNetwork(network *v1alpha1.PosNetworkSpec) error {
 		}
 	}
 
-	whole := &step{always: t.always}
-	err := cmp.Or(t.validateNames(whole, topology.ValidatorNames(network), everKnown), whole.validateStaking(network, nil))
-	if err != nil {
+	validate := func(e *expression.Expression) error {
+		whole := &step{always: e}
+		return cmp.Or(t.validateNames(whole, topology.ValidatorNames(network), everKnown), whole.validateStaking(network, nil))
+	}
+	if err := validate(t.always); err != nil {
 		return fmt.Errorf("spec.always: %w", err)
+	}
+	for _, m := range t.measures {
+		if err := validate(m.expression); err != nil {
+			return fmt.Errorf("spec.measures[%s]: %w", m.name, err)
+		}
 	}
 	return nil
 }

@@ -20,16 +20,17 @@ var perNode = cel.MapType(cel.StringType, cel.IntType)
 var flagPerNode = cel.MapType(cel.StringType, cel.BoolType)
 
 var expressions = expression.New("expression", "blocks >= 5 && lag == 0",
-	"an expression is a CEL condition without macros. It can use the ints height, blocks, lag, maxRound, pool, "+
-		"equivocations, load.sent, load.committed and load.rejected, the doubles onlineStake, load.perSecond and load.slowdown, "+
+	"an expression is a CEL condition or measure without macros. It can use the ints height, blocks, lag, maxRound, failedRounds, "+
+		"pool, equivocations, load.sent, load.committed and load.rejected, "+
+		"the doubles onlineStake, largestStake, load.perSecond and load.slowdown, "+
 		"the durations maxBlockTime, load.p50 and load.p99, which are compared with values such as duration('10s'), "+
 		"the bool fair, and won, missed, restarts, heights and stake, which have a number per node, as in won.alice >= 1. "+
 		"balance has one per dev account. With staking, there are also the int burned; jailed, banned, ownStake, "+
 		"rewards and slashed per node; and delegated and unbonding per dev account",
 	map[string]*cel.Type{
 		"height": cel.IntType, "blocks": cel.IntType, "lag": cel.IntType, "equivocations": cel.IntType,
-		"maxRound": cel.IntType, "pool": cel.IntType,
-		"onlineStake": cel.DoubleType, "maxBlockTime": cel.DurationType, "fair": cel.BoolType,
+		"maxRound": cel.IntType, "failedRounds": cel.IntType, "pool": cel.IntType,
+		"onlineStake": cel.DoubleType, "largestStake": cel.DoubleType, "maxBlockTime": cel.DurationType, "fair": cel.BoolType,
 		"won": perNode, "missed": perNode, "restarts": perNode, "heights": perNode, "stake": perNode,
 		"burned": cel.IntType, "jailed": flagPerNode, "banned": flagPerNode,
 		"ownStake": perNode, "rewards": perNode, "slashed": perNode,
@@ -71,6 +72,7 @@ func (v variables) of(s *v1alpha1.TestStepStatus, isPolled bool) values {
 	known["blocks"] = countBlocks(s)
 	known["maxBlockTime"] = s.MaxBlockTime.Duration
 	known["maxRound"] = s.MaxRound
+	known["failedRounds"] = s.FailedRounds
 	known["won"] = v.entries(s.Won)
 	known["missed"] = v.entries(s.Missed)
 
@@ -128,6 +130,7 @@ func byNode[T any](status *v1alpha1.PosTestStatus, value func(v1alpha1.TestedNod
 func (v variables) addChain(known map[string]any) {
 	chain := v.chain()
 	known["stake"] = v.entries(chain.Weights)
+	known["largestStake"] = float64(chain.largestWeight()) / float64(max(chain.totalWeight(), 1))
 	if v.Staking == nil {
 		return
 	}
@@ -175,7 +178,7 @@ func (v variables) addAccounts(known map[string]any) {
 	unbonding := map[string]int64{}
 
 	current, _ := v.step()
-	for _, name := range current.accountNames(v.test.expressions(current)) {
+	for _, name := range current.accountNames(v.test.readers(current)) {
 		account, isKnown := v.Ledger.Accounts[name]
 		if !isKnown {
 			continue

@@ -66,7 +66,7 @@ func TestVariablesHaveTheValuesOfTheManual(t *testing.T) {
 }
 
 func TestVariablesAreMissingRatherThanOutdated(t *testing.T) {
-	const counters = "blocks height maxBlockTime maxRound missed "
+	const counters = "blocks failedRounds height maxBlockTime maxRound missed "
 	edited := func(steps string) viewFixture { return viewOf(steps).requested().edited() }
 	const edit = "{apply: {image: x}, stop: [dave]}"
 
@@ -77,8 +77,8 @@ func TestVariablesAreMissingRatherThanOutdated(t *testing.T) {
 		want      string
 	}{
 		{"between polls", viewOf("").staking(), false, counters + "won"},
-		{"with events", viewOf(""), true, counters + "stake won"},
-		{"with staking", viewOf("").staking().requested(), true, "banned burned height jailed slashed stake"},
+		{"with events", viewOf(""), true, "blocks failedRounds height largestStake maxBlockTime maxRound missed stake won"},
+		{"with staking", viewOf("").staking().requested(), true, "banned burned height jailed largestStake slashed stake"},
 		{"at an exit", viewOf("").exited(), false, counters + "onlineStake won"},
 		{"before the start of the step", viewOf("").requested().exited(), false, "height"},
 

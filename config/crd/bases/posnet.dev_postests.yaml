@@ -81,6 +81,24 @@ spec:
                 required:
                 - rate
                 type: object
+              measures:
+                additionalProperties:
+                  type: string
+                description: measures are up to ten named CEL expressions, each with
+                  a number as its result. They are evaluated at the end of each step
+                  with the variables of "after", and never affect the verdict. A name
+                  has up to 32 letters, digits and underscores, and begins with a
+                  letter.
+                maxProperties: 10
+                minProperties: 1
+                type: object
+                x-kubernetes-validations:
+                - message: the name of a measure has up to 32 letters, digits and
+                    underscores, and begins with a letter, as in greedyShare
+                  rule: self.all(name, name.matches('^[A-Za-z][A-Za-z0-9_]{0,31}$'))
+                - message: a test runs once and is immutable; create a new one with
+                    another name
+                  rule: self == oldSelf
               network:
                 description: network is the name of a PosNetwork in the same namespace.
                   On a laptop, one of the files that you pass to the command must
@@ -481,9 +499,10 @@ spec:
             - message: a test runs once and is immutable; create a new one with another
                 name
               rule: 'self.network == oldSelf.network && has(self.always) == has(oldSelf.always)
-                && has(self.load) == has(oldSelf.load) && (!has(self.load) || self.load
-                == oldSelf.load) && (has(self.steps) ? self.steps.map(s, s.name) :
-                []) == (has(oldSelf.steps) ? oldSelf.steps.map(s, s.name) : [])'
+                && has(self.measures) == has(oldSelf.measures) && has(self.load) ==
+                has(oldSelf.load) && (!has(self.load) || self.load == oldSelf.load)
+                && (has(self.steps) ? self.steps.map(s, s.name) : []) == (has(oldSelf.steps)
+                ? oldSelf.steps.map(s, s.name) : [])'
           status:
             default:
               observedGeneration: -1
@@ -946,6 +965,12 @@ spec:
                           for the user's command, or with --conformance the time until
                           the last progress.
                         type: string
+                      failedRounds:
+                        description: failedRounds is the number of rounds that ended
+                          without a block, also at a height that is not committed
+                          yet.
+                        format: int64
+                        type: integer
                       fromHeight:
                         description: fromHeight is the height at startTime.
                         format: int64
@@ -1034,6 +1059,14 @@ spec:
                           is 0 if every first proposal was committed.
                         format: int64
                         type: integer
+                      measures:
+                        additionalProperties:
+                          type: string
+                        description: measures are the values of spec.measures at the
+                          end of the step, as decimal numbers such as 0.25 or 1e+06.
+                          A measure is absent if it has no finite value, for example
+                          after a division by zero.
+                        type: object
                       message:
                         description: message says why the step did not pass.
                         type: string
@@ -1324,6 +1357,11 @@ spec:
                         the user's command, or with --conformance the time until the
                         last progress.
                       type: string
+                    failedRounds:
+                      description: failedRounds is the number of rounds that ended
+                        without a block, also at a height that is not committed yet.
+                      format: int64
+                      type: integer
                     fromHeight:
                       description: fromHeight is the height at startTime.
                       format: int64
@@ -1410,6 +1448,14 @@ spec:
                         is 0 if every first proposal was committed.
                       format: int64
                       type: integer
+                    measures:
+                      additionalProperties:
+                        type: string
+                      description: measures are the values of spec.measures at the
+                        end of the step, as decimal numbers such as 0.25 or 1e+06.
+                        A measure is absent if it has no finite value, for example
+                        after a division by zero.
+                      type: object
                     message:
                       description: message says why the step did not pass.
                       type: string

@@ -1,4 +1,4 @@
-// Package expression compiles conditions in CEL with a fixed set of variables: builder rules, and the
+// Package expression compiles conditions and numbers in CEL with a fixed set of variables: builder rules, and the
 // expressions of network tests.
 package expression
 
@@ -35,7 +35,7 @@ type Language struct {
 	name, example, help string
 	environment         func() (*cel.Env, error)
 
-	// last is the newest result of Compile. A simulation compiles the same rule for each node and seed.
+	// last is the newest result of compile. A simulation compiles the same rule for each node and seed.
 	last atomic.Pointer[Expression]
 }
 
@@ -70,7 +70,7 @@ func newEnvironment(variables map[string]*cel.Type) (*cel.Env, error) {
 	return cel.NewCustomEnv(options...)
 }
 
-// Expression is a compiled condition. It is safe for concurrent use.
+// Expression is a compiled condition or number. It is safe for concurrent use.
 type Expression struct {
 	language  *Language
 	text      string
@@ -81,8 +81,20 @@ type Expression struct {
 	ast       *celast.AST
 }
 
-// Compile parses and type-checks an expression.
+// Compile parses and type-checks a condition.
 func (l *Language) Compile(text string) (*Expression, error) {
+	e, err := l.compile(text)
+	if err != nil {
+		return nil, err
+	}
+	if result := e.checked.OutputType(); result != cel.BoolType {
+		return nil, fmt.Errorf("%s %q: the result is of type %s: it must be a bool, as in %q", l.name, truncate(text), result, l.example)
+	}
+	return e, nil
+}
+
+// compile accepts a result of any type.
+func (l *Language) compile(text string) (*Expression, error) {
 	if e := l.last.Load(); e != nil && e.text == text {
 		return e, nil
 	}
@@ -100,9 +112,6 @@ func (l *Language) Compile(text string) (*Expression, error) {
 	ast, issues := environment.Compile(text)
 	if issues.Err() != nil {
 		return nil, l.compileError(text, issues)
-	}
-	if ast.OutputType() != cel.BoolType {
-		return nil, fmt.Errorf("%s %q: the result is of type %s: it must be a bool, as in %q", l.name, truncate(text), ast.OutputType(), l.example)
 	}
 	program, err := environment.Program(ast, cel.EvalOptions(cel.OptOptimize), cel.CostLimit(maxCost))
 	if err != nil {
@@ -193,7 +202,7 @@ func Keys(e *Expression) []Key {
 	return keys
 }
 
-// Eval returns the result. It fails for runtime errors, such as a division by zero.
+// Eval returns the result of a condition. It fails for runtime errors, such as a division by zero.
 func (e *Expression) Eval(values cel.Activation) (bool, error) {
 	out, _, err := e.program.Eval(values)
 	if err != nil {

@@ -41,7 +41,9 @@ func Shrink(ctx context.Context, o simnet.Options, onAttempt func(*v1alpha1.PosT
 }
 
 // simulate runs a changed test. If the change has made it invalid, its status stays empty.
+// It removes the measures, which would make the test invalid without the load or the validators that they read.
 func simulate(ctx context.Context, o simnet.Options) error {
+	o.Test.Spec.Measures = nil
 	if plan.CheckTest(o.Test, o.Network) == nil {
 		return simnet.Run(ctx, o)
 	}
