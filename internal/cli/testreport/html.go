@@ -56,7 +56,7 @@ func HTML(runs []*Run) ([]byte, error) {
 	t, err := template.New("page").Funcs(template.FuncMap{
 		"duration": formatDuration, "heights": describeHeights, "load": describeLoad, "withPool": withPool,
 		"join": strings.Join, "fitSpec": limit(maxSpecBytes), "fitText": limit(maxTextBytes),
-		"fitLine": limit(2 * maxLineBytes), "svg": inlineSVG,
+		"fitLine": limit(2 * maxLineBytes), "svg": inlineSVG, "failedRounds": describeFailedRounds, "measures": newMeasureTable,
 	}).Parse(pageTemplate)
 	if err != nil {
 		return nil, err

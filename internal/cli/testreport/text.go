@@ -130,6 +130,9 @@ func nameWidth(s *v1alpha1.PosTestStatus) int {
 func stepLine(s *v1alpha1.TestStepStatus, nameWidth int) string {
 	line := fmt.Sprintf("%-7s %-*s %6s  %s",
 		cmp.Or(s.Verdict, "running"), nameWidth, s.Name, s.Duration.Round(100*time.Millisecond), describeHeights(s))
+	if s.FailedRounds > 0 {
+		line += ", " + describeFailedRounds(s)
+	}
 	if s.Load != nil {
 		line += ", " + describeLoad(s)
 	}
@@ -143,6 +146,10 @@ func describeHeights(s *v1alpha1.TestStepStatus) string {
 		text += fmt.Sprintf(" (%d in flight)", inFlight)
 	}
 	return text
+}
+
+func describeFailedRounds(s *v1alpha1.TestStepStatus) string {
+	return printable.Count(s.FailedRounds, "failed round")
 }
 
 // describeLoad names the load, because the user's command can send transfers too.
@@ -199,7 +206,7 @@ func summary(r *Run, withDetails bool) []string {
 
 func tables(r *Run, withDetails bool) []string {
 	s := &r.Test.Status
-	lines := checkTable(s)
+	lines := append(checkTable(s), newMeasureTable(r.Test).lines()...)
 	if withDetails {
 		lines = append(lines, nodeTable(s.Nodes)...)
 	}

@@ -1,0 +1,52 @@
+package testreport
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+)
+
+// measureTable has a column for each entry of spec.measures, and a row for each of the user's steps that has begun.
+type measureTable struct {
+	Header []any
+	Rows   [][]any // each begins with the name of the step
+}
+
+// newMeasureTable returns a table without rows if the test has no measures.
+func newMeasureTable(t *v1alpha1.PosTest) measureTable {
+	names := slices.Sorted(maps.Keys(t.Spec.Measures))
+	if len(names) == 0 {
+		return measureTable{}
+	}
+
+	var m measureTable
+	for _, name := range names {
+		m.Header = append(m.Header, name)
+	}
+
+	ownSteps := max(1, len(t.Spec.Steps)) // a test without steps gets one
+	for _, s := range t.Status.Steps[:min(ownSteps, len(t.Status.Steps))] {
+		row := []any{s.Name}
+		for _, name := range names {
+			row = append(row, formatMeasure(s.Measures[name]))
+		}
+		m.Rows = append(m.Rows, row)
+	}
+	return m
+}
+
+func (m measureTable) lines() []string { return table(append([]any{"STEP"}, m.Header...), m.Rows) }
+
+// formatMeasure keeps all digits of an integer, and rounds any other number to six.
+func formatMeasure(text string) string {
+	if _, err := strconv.ParseInt(text, 10, 64); err == nil {
+		return text
+	}
+	if number, err := strconv.ParseFloat(text, 64); err == nil {
+		return fmt.Sprintf("%.6g", number)
+	}
+	return "-"
+}
