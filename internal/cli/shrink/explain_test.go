@@ -20,6 +20,11 @@ func TestExplain(t *testing.T) {
 			steps: `[{name: a, stop: [bob, carol], until: blocks >= 2, for: 9s}, {name: b, always: height < 0}]`,
 			want:  `step "a" passes without the stop of bob`,
 		},
+		"the load, although a measure reads it": {
+			network: `{"faucet": {"enabled": true}}`,
+			steps:   "[{name: a, always: pool == 0, for: 9s}]\n  load: {rate: 20}\n  measures: {sent: load.sent}",
+			want:    `step "a" passes without the load`,
+		},
 		"a whole fault": {
 			steps: `[{name: a, withhold: [alice, bob], until: blocks >= 2, for: 5s}]`,
 			want:  `step "a" passes without the withholding by alice, bob`,
