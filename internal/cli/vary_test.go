@@ -196,7 +196,17 @@ func TestInvalidExperimentRunsNothing(t *testing.T) {
 		"--runs=10001 --simulate=false":                        "10000",
 		"--baseline":                                           "--vary",
 		"--baseline --vary=load.rate=5 --vary=latency=0,1ms":   "two values",
-		"--rate=0": "--rate",
+		"--vary=steps.rnu.for=1s,2s":                           `["run"]`,
+		"--vary=steps.run=1s,2s":                               `["run"]`,
+		"--vary=steps.run.dealy.by=1s,2s":                      "delay, ",
+		"--vary=steps.run.name=a,b":                            "name",
+		"--vary=steps.run.delay.by=1s,11s":                     "by=11s",
+		"--vary=steps.run.stop=[[bob],[bbo]]":                  "bbo",
+		"--vary=steps.run.after=true,blokcs>1":                 "blokcs",
+		"--step=run.for":                                       "NAME.FIELD=VALUE",
+		"--step=run.for=soon":                                  "soon",
+		"--step=run.for=1s --random":                           "--random",
+		"--rate=0":                                             "--rate",
 	} {
 		out, err := posnet(t.Context(), strings.Fields("test -f tests.yaml --simulate "+flags)...)
 		if usage.ExitCode(err) != usage.ExitUsage || !strings.Contains(err.Error(), quoted) || out != "" {

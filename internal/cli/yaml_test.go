@@ -150,14 +150,15 @@ func (e yamlEntrance) run(t *testing.T, spec string) (out, warnings, failure str
 
 // yamlDecoders has the files that may decode YAML, with the text that they decode. The package document is the parser.
 var yamlDecoders = map[string]string{
-	"internal/manifest/edit.go":        "settings, whose spelling it checks",
-	"internal/manifest/kinds.go":       "manifests, whose spelling it checks",
-	"internal/manifest/setting.go":     "values of --vary, whose spelling it keeps for edit.go",
-	"internal/manifest/snapshot.go":    "snapshots, whose accounts are one string",
-	"internal/manifest/schema.go":      "the embedded CRDs",
-	"internal/cli/local/snapshot.go":   "a snapshot that it has just encoded",
-	"internal/cli/test/builtin.go":     "an embedded sample",
-	"internal/cli/test/conformance.go": "an embedded sample",
+	"internal/manifest/edit.go":         "settings, whose spelling it checks",
+	"internal/manifest/kinds.go":        "manifests, whose spelling it checks",
+	"internal/manifest/step_setting.go": "a test with the values of --step, whose spelling it keeps for the validation",
+	"internal/manifest/setting.go":      "values of --vary, whose spelling it keeps for edit.go",
+	"internal/manifest/snapshot.go":     "snapshots, whose accounts are one string",
+	"internal/manifest/schema.go":       "the embedded CRDs",
+	"internal/cli/local/snapshot.go":    "a snapshot that it has just encoded",
+	"internal/cli/test/builtin.go":      "an embedded sample",
+	"internal/cli/test/conformance.go":  "an embedded sample",
 }
 
 // Any other decoder would accept values that YAML does not read as they are written.

@@ -15,7 +15,7 @@ import (
 // ErrNoField is the error for a path with an unknown name.
 var ErrNoField = errors.New("no field")
 
-// Setting is a value for one field of a network's spec.
+// Setting is a value for one field of a network's spec, or of a test's step.
 type Setting struct {
 	// Path selects the items of a list by their names, as in validators.alice.stake.
 	Path string
@@ -43,37 +43,74 @@ func EditOf(settings []Setting) (string, error) {
 	return inline(root)
 }
 
-func (s Setting) addTo(node *yaml.Node) error {
-	field := loadSchema().Properties["spec"]
-	parent := "spec"
+func (s Setting) addTo(root *yaml.Node) error {
+	addItem := func(list *yaml.Node, key, name string) (*yaml.Node, error) { return namedItem(list, key, name), nil }
 
-	for name := range strings.SplitSeq(s.Path, ".") {
-		switch {
-		case field.ListType == "map":
-			node = namedItem(node, field.ListMapKeys[0], name)
-			field = field.Items
-		case field.child(name) != nil:
-			node = fieldValue(node, name)
-			field = field.child(name)
-		case len(field.Properties) > 0:
-			known := strings.Join(slices.Sorted(maps.Keys(field.Properties)), ", ")
-			return fmt.Errorf("%s has %w %.64q: use %s", parent, ErrNoField, name, known)
-		default:
-			return fmt.Errorf("%s has no field %.64q: it is %s", parent, name, field.describe())
-		}
-		parent += "." + printable.Line(name, maxQuotedBytes)
-	}
-
-	value, err := s.parse(field)
+	target, err := location{root, loadSchema().Properties["spec"], "spec"}.find(s.Path, addItem)
 	if err != nil {
 		return err
 	}
-	if isItem := len(node.Content) > 0; isItem && value.Kind != yaml.MappingNode {
-		return fmt.Errorf("%s is an object: select one of its fields, or give values such as {stake: 5}", parent)
+	return s.writeTo(target)
+}
+
+// location is a value in a YAML document.
+type location struct {
+	node  *yaml.Node
+	field *schema
+	path  string // for errors
+}
+
+// target is the location that the path of a setting selects.
+type target struct {
+	location
+	itemKey string // the field that names it in a list; empty: it is no item of a list
+}
+
+// find follows a path, and adds the fields that are missing. It selects the items of lists with findItem.
+func (p location) find(path string, findItem func(list *yaml.Node, key, name string) (*yaml.Node, error)) (target, error) {
+	var itemKey string
+
+	for name := range strings.SplitSeq(path, ".") {
+		itemKey = ""
+
+		switch {
+		case p.field.ListType == "map":
+			itemKey = p.field.ListMapKeys[0]
+			item, err := findItem(p.node, itemKey, name)
+			if err != nil {
+				return target{}, fmt.Errorf("%s %w", p.path, err)
+			}
+			p.node, p.field = item, p.field.Items
+		case p.field.child(name) != nil:
+			p.node, p.field = fieldValue(p.node, name), p.field.child(name)
+		case len(p.field.Properties) > 0:
+			known := strings.Join(slices.Sorted(maps.Keys(p.field.Properties)), ", ")
+			return target{}, fmt.Errorf("%s has %w %.64q: use %s", p.path, ErrNoField, name, known)
+		default:
+			return target{}, fmt.Errorf("%s has no field %.64q: it is %s", p.path, name, p.field.describe())
+		}
+		p.path += "." + printable.Line(name, maxQuotedBytes)
 	}
 
-	value.Content = append(node.Content, value.Content...) // an item keeps its name
-	*node = *value
+	return target{p, itemKey}, nil
+}
+
+// writeTo replaces the value of a target. An item of a list keeps its name.
+func (s Setting) writeTo(t target) error {
+	value, err := s.parse(t.field)
+	if err != nil {
+		return err
+	}
+
+	if t.itemKey != "" {
+		if value.Kind != yaml.MappingNode {
+			return fmt.Errorf("%s is an object: select one of its fields, or give values such as {stake: 5}", t.path)
+		}
+		key := &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: t.itemKey}
+		value.Content = append([]*yaml.Node{key, fieldValue(t.node, t.itemKey)}, value.Content...)
+	}
+
+	*t.node = *value
 	return nil
 }
 
@@ -86,7 +123,10 @@ func (s Setting) parse(field *schema) (*yaml.Node, error) {
 
 // fieldValue returns the value of a field of an object. It adds the field if that is missing.
 func fieldValue(object *yaml.Node, name string) *yaml.Node {
-	object.Kind = yaml.MappingNode
+	if object.Kind != yaml.MappingNode { // it is new, or an earlier setting has given it a value such as null
+		*object = yaml.Node{Kind: yaml.MappingNode}
+	}
+
 	for pair := range slices.Chunk(object.Content, 2) {
 		if pair[0].Value == name {
 			return pair[1]

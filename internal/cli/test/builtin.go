@@ -112,7 +112,9 @@ func (f *testFlags) builtInCases() ([]testCase, error) {
 		}
 	}
 
-	f.applyRate(c.test)
+	if err := f.editTest(c.test); err != nil {
+		return nil, err
+	}
 	if err := plan.CheckTest(c.test, c.network); err != nil {
 		return nil, fmt.Errorf("%s: %w", builtInSource, err)
 	}

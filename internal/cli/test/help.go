@@ -28,6 +28,9 @@ To compare settings, repeat --vary. Each test then runs with each combination of
 the values, and with the same seeds. A table shows the medians, --report has
 charts, and --csv all numbers. A combination that fails does not stop the
 others. Write values with commas as a YAML list: --vary 'NAME=[A, B]'.
+A NAME such as steps.slow.delay.by varies a field of the step slow, which each
+test must have. The value replaces the field, and null removes a list or object.
+
 With real nodes, --runs repeats each combination, and reverses their order in
 every second round. --baseline compares each value of the first --vary with its
 first value, and does not change the exit code. "posnet manual experiments" has

@@ -30,6 +30,7 @@ type testFlags struct {
 	dir   string
 	nodes []string
 	specs []string
+	steps []string
 	rate  int
 	experimentFlags
 	simulationFlags
@@ -72,6 +73,8 @@ func NewTest() *cobra.Command {
 			"temporary directory")
 	cmd.Flags().StringArrayVar(&f.specs, "spec", nil,
 		"settings to merge into the spec of each network, in YAML or JSON; can be repeated")
+	cmd.Flags().StringArrayVar(&f.steps, "step", nil,
+		"NAME.FIELD=VALUE: replace a field of the step with this name in each test, such as slow.delay.by=50ms; can be repeated")
 	cmd.Flags().IntVar(&f.rate, "rate", 0, "transfers per second of the load, instead of spec.load.rate of each test")
 	f.addExperimentFlags(cmd.Flags())
 	cmd.Flags().StringVar(&f.csv, "csv", "", "write a row for each combination, run and step to this file")
@@ -93,7 +96,7 @@ func (f *testFlags) runTests(cmd *cobra.Command) ([]*testreport.Run, error) {
 
 	err := cmp.Or(
 		f.Check(cmd), f.checkSimulationFlags(), f.checkConformanceFlags(), f.checkExperimentFlags(), f.checkRate(),
-		f.checkPorts(), f.parsePrograms(), f.FindCommand())
+		f.checkStepFlags(), f.checkPorts(), f.parsePrograms(), f.FindCommand())
 	if err != nil {
 		return nil, err
 	}

@@ -71,7 +71,7 @@ func (f *testFlags) newRun(t *v1alpha1.PosTest, seed uint64) *testreport.Run {
 	return r
 }
 
-// settingArgs returns the flags that change a network, its load or its timing, which no file records.
+// settingArgs returns the flags that change a network, its load, its timing or its steps, which no file records.
 func (f *testFlags) settingArgs() (args []string) {
 	if f.hasLatencyFlag {
 		args = append(args, "--latency", f.latency.String())
@@ -81,6 +81,9 @@ func (f *testFlags) settingArgs() (args []string) {
 	}
 	for _, spec := range f.specs {
 		args = append(args, "--spec", spec)
+	}
+	for _, step := range f.steps {
+		args = append(args, "--step", step)
 	}
 	return args
 }

@@ -79,7 +79,9 @@ func (f *testFlags) loadCases(errs io.Writer) ([]testCase, error) {
 				return nil, err
 			}
 		}
-		f.applyRate(c.test)
+		if err := f.editTest(c.test); err != nil {
+			return nil, err
+		}
 
 		if err := plan.CheckTest(c.test, c.network); err != nil {
 			return nil, fmt.Errorf("%s: test %s: %w", cmp.Or(objects.Source(c.test), c.source), c.test.Name, err)
