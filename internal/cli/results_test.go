@@ -29,6 +29,7 @@ func TestCommandsDeclareResults(t *testing.T) {
 func TestOnlyFormatEncodesResults(t *testing.T) {
 	encoding := regexp.MustCompile(`\bjson\.(Marshal|MarshalIndent|NewEncoder)\(`)
 	otherUses := map[string]string{
+		"test/effect.go":           "the inputs of a run, to hash them",
 		"local/up_command.go":      "a variable for the helpers of the command",
 		"chain/proof.go":           "a file",
 		"chain/requests.go":        "a request",

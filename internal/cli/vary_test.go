@@ -206,6 +206,11 @@ func TestInvalidExperimentRunsNothing(t *testing.T) {
 		"--step=run.for":                                       "NAME.FIELD=VALUE",
 		"--step=run.for=soon":                                  "soon",
 		"--step=run.for=1s --random":                           "--random",
+		"--vary=validators.alice.stake=10,1,000":               "commas",
+		"--vary=load.rate=1,000,000":                           "commas",
+		"--vary=latency=1,050ms":                               "commas",
+		"--vary=load.rate=5,1.5":                               "1.5",
+		"--vary=load.rate=10,1e1":                              "equal runs",
 		"--rate=0":                                             "--rate",
 	} {
 		out, err := posnet(t.Context(), strings.Fields("test -f tests.yaml --simulate "+flags)...)

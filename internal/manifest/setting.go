@@ -10,6 +10,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/manifest/document"
 )
 
 // ErrNoField is the error for a path with an unknown name.
@@ -178,6 +179,17 @@ func SplitList(text string) ([]string, error) {
 		values = append(values, value)
 	}
 	return values, nil
+}
+
+// ParseInteger reads the value of a setting as an integer of a manifest, where 1e3 and 1_000 are also 1000.
+func ParseInteger(text string) (number int, isInteger bool) {
+	objects, err := document.Parse([]byte("number: " + text))
+	if err != nil || len(objects) != 1 {
+		return 0, false
+	}
+
+	value, isInteger := objects[0].Fields["number"].(int64)
+	return int(value), isInteger && int64(int(value)) == value && spellsNumber(text, value, &schema{Type: "integer"})
 }
 
 // parseValue keeps the spelling of a value, which ParseEdit checks. In a list of its own, nothing can follow it unnoticed.

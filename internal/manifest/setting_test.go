@@ -52,6 +52,7 @@ func FuzzSettings(f *testing.F) {
 			for _, value := range values {
 				_, err := EditOf([]Setting{{path, value}})
 				fuzzcheck.CheckError(t, err)
+				ParseInteger(value)
 			}
 		})
 	})

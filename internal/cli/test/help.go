@@ -31,6 +31,9 @@ others. Write values with commas as a YAML list: --vary 'NAME=[A, B]'.
 A NAME such as steps.slow.delay.by varies a field of the step slow, which each
 test must have. The value replaces the field, and null removes a list or object.
 
+posnet refuses two values that would certainly give equal runs, such as those of
+a field that each validator overrides.
+
 With real nodes, --runs repeats each combination, and reverses their order in
 every second round. --baseline compares each value of the first --vary with its
 first value, and does not change the exit code. "posnet manual experiments" has

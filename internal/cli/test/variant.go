@@ -54,6 +54,11 @@ func (f *testFlags) loadVariants(factors []experiment.Factor) (tests [][]variant
 		}
 	}
 
+	for _, variants := range tests {
+		if err := checkEffects(factors, variants); err != nil {
+			return nil, err
+		}
+	}
 	return tests, nil
 }
 
