@@ -262,3 +262,20 @@ func TestInterruptionKeepsFinishedRows(t *testing.T) {
 		t.Errorf("got the rows %q, want %q", got, want)
 	}
 }
+
+func TestRefusedCommandKeepsOnlyTheCSV(t *testing.T) {
+	isolate(t)
+	must(t, os.WriteFile("tests.yaml", []byte(paceManifest), 0o600))
+
+	for _, flags := range []string{"--vary=latnecy=0,1ms", "--seeds=0", "--seeds=2 -f missing.yaml"} {
+		must(t, os.WriteFile("rows.csv", []byte("earlier"), 0o600))
+		must(t, os.WriteFile("junit.xml", []byte("earlier"), 0o600))
+
+		_, err := posnet(t.Context(), strings.Fields("test -f tests.yaml --simulate --csv rows.csv --junit junit.xml "+flags)...)
+		rows, _ := os.ReadFile("rows.csv")
+		junit, _ := os.ReadFile("junit.xml")
+		if err == nil || string(rows) != "earlier" || string(junit) == "earlier" {
+			t.Errorf("%s: got %v, the CSV %q, and the JUnit report %q", flags, err, rows, junit)
+		}
+	}
+}

@@ -30,6 +30,8 @@ type Flags struct {
 	commandTimeout time.Duration // 0: it follows from the steps
 	readyText      string
 	readyLine      *regexp.Regexp // nil: the command starts with the first step
+
+	liveCSV *testreport.LiveCSV // nil until the first test starts
 }
 
 // CommandHelp is the part of the help that describes the command after --.

@@ -49,7 +49,9 @@ staking. "posnet manual own-node" lists the checks.
 The exit code is 0 if all tests passed, 1 if one failed, and 3 if one could not
 run.
 
-If posnet is interrupted or killed, the report files show the verdict Error.`
+If posnet is interrupted or killed, the report files show the verdict Error.
+The file of --csv receives the finished runs every second. A command that is
+refused leaves that file unchanged.`
 
 const testExamples = `  # run your own tests under the built-in faults
   posnet test --report report.html -- pytest

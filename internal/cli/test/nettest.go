@@ -129,7 +129,12 @@ func (f *testFlags) runTests(cmd *cobra.Command) ([]*testreport.Run, error) {
 }
 
 // runEach runs one test after the other, until one cannot run.
-func (f *testFlags) runEach(cmd *cobra.Command, runs []*testreport.Run, run func(int, *testreport.Progress) error) error {
+func (f *testFlags) runEach(cmd *cobra.Command, runs []*testreport.Run, run func(int, *testreport.Progress) error) (err error) {
+	if f.liveCSV, err = testreport.StartLiveCSV(f.csv); err != nil {
+		return err
+	}
+	defer f.liveCSV.Stop()
+
 	for i, r := range runs {
 		if cmd.Context().Err() != nil {
 			return errInterrupted
@@ -142,6 +147,7 @@ func (f *testFlags) runEach(cmd *cobra.Command, runs []*testreport.Run, run func
 		if err := run(i, p); err != nil {
 			return fmt.Errorf("test %s: %w", r.Test.Name, err)
 		}
+		f.liveCSV.Finish(r)
 	}
 	return nil
 }

@@ -28,6 +28,10 @@ func (f *Flags) Run(cmd *cobra.Command, runTests func(*cobra.Command) ([]*testre
 	}
 
 	runs, err := runTests(cmd)
+	if f.liveCSV == nil { // the command was refused, and the measurements of an earlier one can have taken hours
+		files = files.WithoutCSV()
+	}
+
 	isUsageError := usage.ExitCode(err) == usage.ExitUsage
 	if err != nil {
 		runs = recordError(runs, err)

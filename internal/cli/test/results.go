@@ -40,7 +40,8 @@ func (f *testFlags) warnOfOmittedResults() {
 // orderedResults returns the results by seed, up to the one that did not pass. Which later seeds have run depends on
 // the number of cores.
 func (s *seedSearch) orderedResults() []experiment.Row {
-	results := slices.DeleteFunc(s.results, func(r experiment.Row) bool { return s.failed != nil && *r.Seed > s.failedSeed })
+	isAfterFailure := func(r experiment.Row) bool { return s.failed != nil && *r.Seed > s.failedSeed }
+	results := slices.DeleteFunc(slices.Clone(s.results), isAfterFailure)
 	slices.SortStableFunc(results, func(a, b experiment.Row) int { return cmp.Compare(*a.Seed, *b.Seed) })
 
 	return results

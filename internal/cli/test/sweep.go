@@ -28,6 +28,7 @@ type sweep struct {
 	hasRealNodes bool
 	hasBaseline  bool
 	progress     *testreport.Progress
+	onResult     func() // is called after each finished run
 
 	mu       sync.Mutex
 	runs     []*experiment.Run // by variant and round; nil until the run has finished
@@ -107,11 +108,15 @@ func (s *sweep) keep(ctx context.Context, i int, r *testreport.Run, kept experim
 	}
 	s.runs[i] = &kept
 	s.finished++
+	s.onResult()
 	s.progress.Update("  %d of %d runs", s.finished, len(s.runs))
 }
 
-// report completes the run that stands for the whole experiment, and prints it.
-func (s *sweep) report(r *testreport.Run, interruption error) {
+// results returns the runs that have finished. It may be called while others continue.
+func (s *sweep) results() *testreport.Run {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
 	e := &experiment.Experiment{Factors: s.factors, Repeats: s.rounds, HasRealNodes: s.hasRealNodes, HasBaseline: s.hasBaseline}
 	for i, v := range s.variants {
 		c := experiment.Combination{Levels: v.levels, Validators: v.network.Spec.Validators}
@@ -123,8 +128,15 @@ func (s *sweep) report(r *testreport.Run, interruption error) {
 		e.Combinations = append(e.Combinations, c)
 	}
 
-	r.Experiment = e
-	r.Results = e.Rows(r.Test.Name)
+	return &testreport.Run{Experiment: e, Results: e.Rows(s.variants[0].test.Name)}
+}
+
+// report completes the run that stands for the whole experiment, and prints it.
+func (s *sweep) report(r *testreport.Run, interruption error) {
+	all := s.results()
+	r.Experiment = all.Experiment
+	r.Results = all.Results
+
 	if interruption != nil {
 		r.Abort(r.Outcome())
 	} else {

@@ -17,6 +17,7 @@ func TestEverySecondRoundIsReversed(t *testing.T) {
 		factors:  []experiment.Factor{{Name: "x", Values: []string{"a", "b", "c"}}},
 		rounds:   3,
 		progress: testreport.NewProgress(io.Discard, true), hasRealNodes: true,
+		onResult: func() {},
 		runVariant: func(_ context.Context, v variant, _ int, _ *testreport.Progress) (*testreport.Run, experiment.Run) {
 			order = append(order, v.levels[0])
 			test := &v1alpha1.PosTest{Status: v1alpha1.PosTestStatus{Verdict: v1alpha1.VerdictPassed}}

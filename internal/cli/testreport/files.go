@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/posnet/posnet/internal/basics/atomicfile"
 	"github.com/posnet/posnet/internal/cli/usage"
 )
 
@@ -23,7 +24,7 @@ func PrepareFiles(paths Paths, inputs []string) (Files, error) {
 		return nil, err
 	}
 
-	for _, file := range files {
+	for _, file := range files.WithoutCSV() { // its measurements stay until a test starts: see LiveCSV
 		err = errors.Join(err, file.prepare())
 	}
 	if err != nil {
@@ -40,14 +41,21 @@ func (f Files) Write(runs []*Run) (err error) {
 	return err
 }
 
+// WithoutCSV returns the reports that show a verdict.
+func (f Files) WithoutCSV() Files {
+	return slices.DeleteFunc(slices.Clone(f), func(file reportFile) bool { return file.flag == csvFlag })
+}
+
+const csvFlag = "--csv"
+
 type reportFile struct {
 	flag, path string
 	render     func([]*Run) ([]byte, error)
 }
 
 // reportFiles returns the requested reports. None may replace an input or another report.
-func reportFiles(paths Paths, inputs []string) ([]reportFile, error) {
-	files := []reportFile{{"--junit", paths.JUnit, JUnit}, {"--report", paths.HTML, HTML}, {"--csv", paths.CSV, CSV}}
+func reportFiles(paths Paths, inputs []string) (Files, error) {
+	files := []reportFile{{"--junit", paths.JUnit, JUnit}, {"--report", paths.HTML, HTML}, {csvFlag, paths.CSV, CSV}}
 	files = slices.DeleteFunc(files, func(file reportFile) bool { return file.path == "" })
 
 	used := slices.Clone(inputs)
@@ -84,10 +92,16 @@ func (r reportFile) isAt(path string) bool {
 // prepare finds an unusable path before the tests run. It also replaces the report of an earlier run, which CI
 // would otherwise publish if this one is killed.
 func (r reportFile) prepare() error {
-	if info, err := os.Lstat(r.path); err == nil && !info.Mode().IsRegular() && !info.IsDir() {
-		return nil // such as /dev/stdout, which must receive one report
+	if r.isStream() {
+		return nil
 	}
 	return r.write([]*Run{Unstarted("the tests have not finished")})
+}
+
+// isStream reports whether the path is a device, a pipe or a link, such as /dev/stdout. That must receive one report.
+func (r reportFile) isStream() bool {
+	info, err := os.Lstat(r.path)
+	return err == nil && !info.Mode().IsRegular() && !info.IsDir()
 }
 
 func (r reportFile) write(runs []*Run) error {
@@ -96,11 +110,27 @@ func (r reportFile) write(runs []*Run) error {
 		err = os.MkdirAll(filepath.Dir(r.path), 0o755)
 	}
 	if err == nil {
-		err = os.WriteFile(r.path, text, 0o644)
+		err = r.store(text)
 	}
 
 	if err != nil {
 		return fmt.Errorf("cannot write the report %s: %w", r.path, err)
 	}
 	return nil
+}
+
+// store replaces a CSV atomically, because a kill must not destroy the rows that it already has.
+func (r reportFile) store(text []byte) error {
+	if r.flag != csvFlag || r.isStream() {
+		return os.WriteFile(r.path, text, 0o644)
+	}
+
+	mode := os.FileMode(0o644)
+	if info, err := os.Stat(r.path); err == nil {
+		if info.IsDir() {
+			return errors.New("it is a directory")
+		}
+		mode = info.Mode().Perm()
+	}
+	return atomicfile.WriteUnsynced(r.path, text, mode)
 }
