@@ -2,6 +2,7 @@ package test
 
 import (
 	"context"
+	"reflect"
 
 	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/cli/experiment"
@@ -50,6 +51,9 @@ func (f *testFlags) loadVariants(factors []experiment.Factor) (tests [][]variant
 		}
 
 		for i, c := range cases {
+			if len(tests[i]) > 0 {
+				c.shareWith(tests[i][0].testCase)
+			}
 			tests[i] = append(tests[i], variant{c, flags, levels})
 		}
 	}
@@ -60,6 +64,25 @@ func (f *testFlags) loadVariants(factors []experiment.Factor) (tests [][]variant
 		}
 	}
 	return tests, nil
+}
+
+// shareWith replaces the parts of a case that equal those of another. A manifest can have megabytes, and a thousand
+// variants differ in a few of its fields. No run changes these parts.
+func (c *testCase) shareWith(other testCase) {
+	share := func(own, others reflect.Value) {
+		if reflect.DeepEqual(own.Interface(), others.Interface()) {
+			own.Set(others)
+		}
+	}
+
+	spec, otherSpec := reflect.ValueOf(&c.network.Spec).Elem(), reflect.ValueOf(other.network.Spec)
+	for i := range spec.NumField() {
+		share(spec.Field(i), otherSpec.Field(i))
+	}
+	share(reflect.ValueOf(&c.snapshot).Elem(), reflect.ValueOf(other.snapshot))
+
+	c.network.ObjectMeta = other.network.ObjectMeta
+	c.objects = other.objects
 }
 
 // simulateVariant is the variantRunner of the simulator. All variants use the same seeds.
