@@ -39,7 +39,8 @@ func checkEffects(factors []experiment.Factor, variants []variant) error {
 
 		if a, b, isFound := findEqualValues(len(variants), len(factor.Values), stride, areEqual); isFound {
 			return usage.Errorf("--vary %.200s: the values %.200q and %.200q would give equal runs of test %s, because %s",
-				factor.Name, factor.Values[a], factor.Values[b], variants[0].test.Name, explainEqual(variants[a*stride], variants[b*stride]))
+				factor.Name, factor.Values[a], factor.Values[b], variants[0].test.Name,
+				explainEqual(variants[a*stride], variants[b*stride]))
 		}
 	}
 	return nil
