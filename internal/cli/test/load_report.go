@@ -9,16 +9,18 @@ import (
 )
 
 type loadReport struct {
-	Seconds    float64 `json:"seconds"`
-	Sent       int     `json:"sent"`      // different records
-	Committed  int     `json:"committed"` // of these
-	Accounted  bool    `json:"accounted"` // each record was committed exactly once
-	Rejections int     `json:"rejections"`
-	Rate       int     `json:"rate"`       // wanted records per second
-	Throughput float64 `json:"throughput"` // committed records per second
-	Blocks     int     `json:"blocks"`
+	Seconds        float64 `json:"seconds"`
+	Sent           int     `json:"sent"`           // different records
+	Committed      int     `json:"committed"`      // of these
+	CommittedLater int     `json:"committedLater"` // of those, after the end of the load
+	Unsent         int     `json:"unsent"`         // records that the rate required in addition to sent
+	Accounted      bool    `json:"accounted"`      // each record was committed exactly once
+	Rejections     int     `json:"rejections"`
+	Rate           int     `json:"rate"`       // wanted records per second
+	Throughput     float64 `json:"throughput"` // records that were committed during the load, per second
+	Blocks         int     `json:"blocks"`
 
-	LongestPauseSeconds float64     `json:"longestPauseSeconds"` // between two blocks
+	LongestPauseSeconds float64     `json:"longestPauseSeconds"` // without a block, until the last record is committed
 	LatencySeconds      percentiles `json:"latencySeconds"`
 }
 
@@ -30,15 +32,15 @@ type percentiles struct {
 }
 
 func newLoadReport(s loadgen.Stats, rate int, err error) loadReport {
-	r := loadReport{
-		Seconds: s.Duration().Seconds(), Sent: s.Sent, Committed: s.Sent - s.InFlight, Accounted: err == nil, Rejections: s.Rejected,
+	seconds := s.Duration().Seconds()
+	due := int(float64(rate) * seconds)
+
+	return loadReport{
+		Seconds: seconds, Sent: s.Sent, Committed: s.Sent - s.InFlight, CommittedLater: s.Late, Unsent: max(0, due-s.Sent),
+		Accounted: err == nil, Rejections: s.Rejected,
 		Rate: rate, Throughput: s.Throughput(), Blocks: s.Blocks, LongestPauseSeconds: s.LongestPause.Seconds(),
 		LatencySeconds: percentiles{latency(s, 50).Seconds(), latency(s, 90).Seconds(), latency(s, 99).Seconds(), latency(s, 100).Seconds()},
 	}
-	if r.Throughput == 0 { // the records are in one block, or in blocks after the end of the load
-		r.Throughput = float64(r.Committed) / r.Seconds
-	}
-	return r
 }
 
 func latency(s loadgen.Stats, percentile float64) time.Duration {
@@ -54,8 +56,18 @@ func (r loadReport) print(out io.Writer) error {
 		return time.Duration(seconds * float64(time.Second)).Round(time.Millisecond)
 	}
 	l := r.LatencySeconds
-	_, err := fmt.Fprintf(out, "%d transfers in %v: %s\nrate        %.1f of %d per second, in %d blocks, longest pause %v\nlatency     p50 %v  p90 %v  p99 %v  max %v\nrejections  %d\n",
-		r.Sent, duration(r.Seconds).Round(time.Second), accounting, r.Throughput, r.Rate, r.Blocks, duration(r.LongestPauseSeconds),
-		duration(l.P50), duration(l.P90), duration(l.P99), duration(l.Max), r.Rejections)
+
+	const format = `%d transfers in %v: %s
+rate        %.1f of %d per second, in %d blocks, longest pause %v
+shortfall   %d committed after the end, %d never sent
+latency     p50 %v  p90 %v  p99 %v  max %v
+rejections  %d
+`
+	_, err := fmt.Fprintf(out, format,
+		r.Sent, duration(r.Seconds).Round(time.Second), accounting,
+		r.Throughput, r.Rate, r.Blocks, duration(r.LongestPauseSeconds),
+		r.CommittedLater, r.Unsent,
+		duration(l.P50), duration(l.P90), duration(l.P99), duration(l.Max),
+		r.Rejections)
 	return err
 }

@@ -169,7 +169,7 @@ func (g *Generator) Stats() Stats {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 
-	stats, _ := g.schedule.snapshot() // Pending and Stop return the error
+	stats, _ := g.schedule.snapshot(time.Now()) // Pending and Stop return the error
 	return stats
 }
 
@@ -206,7 +206,7 @@ func (g *Generator) Stop(ctx context.Context) (Stats, error) {
 			inFlight, g.driver.Height, context.Cause(ctx)))
 	}
 
-	return g.schedule.snapshot()
+	return g.schedule.snapshot(time.Now())
 }
 
 // stopTimeout limits how long Run waits for the last records.

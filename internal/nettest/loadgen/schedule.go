@@ -51,9 +51,7 @@ func (s *schedule) checkDone() {
 }
 
 // snapshot returns the statistics and the first violation by the network.
-func (s *schedule) snapshot() (stats Stats, err error) {
-	stats = s.stats.snapshot()
-	stats.Sent, stats.InFlight, err = s.Progress()
-
-	return stats, err
+func (s *schedule) snapshot(now time.Time) (Stats, error) {
+	sent, inFlight, err := s.Progress()
+	return s.stats.snapshot(now, sent, inFlight), err
 }

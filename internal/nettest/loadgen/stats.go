@@ -9,19 +9,19 @@ import (
 // Stats describe an interval of a load.
 type Stats struct {
 	Blocks    int
-	Committed int // records
+	Committed int // records in these blocks
+	Late      int // records that were committed after the end of the interval
 	Sent      int // different records, since the load began
 	InFlight  int // records sent and not committed
 	Rejected  int // times that a node rejected a record because of overload, or because it was not ready
 	// Latency is from when a record was due until its block was received, and
 	// AcceptedLatency from when it was last sent. Both are in microseconds.
 	Latency, AcceptedLatency *hdrhistogram.Histogram
-	// LongestPause is the longest time between two blocks.
+	// LongestPause is the longest time without a block, also while records wait after the end of the interval.
 	LongestPause time.Duration
 
-	begin, end  time.Time // end is zero while the interval lasts
-	first, last time.Time // blocks
-	inFirst     int       // records in the first block
+	begin, end time.Time // end is zero while the interval lasts
+	pauseBegin time.Time // the time of the last block; at first, begin
 }
 
 // maxLatency is the longest latency that the histograms distinguish.
@@ -29,48 +29,46 @@ const maxLatency = 10 * time.Minute
 
 func newStats(begin time.Time) Stats {
 	histogram := func() *hdrhistogram.Histogram { return hdrhistogram.New(1, maxLatency.Microseconds(), 3) }
-	return Stats{Latency: histogram(), AcceptedLatency: histogram(), begin: begin}
+	return Stats{Latency: histogram(), AcceptedLatency: histogram(), begin: begin, pauseBegin: begin}
 }
 
 // snapshot returns a copy that does not change.
-func (s *Stats) snapshot() Stats {
+func (s *Stats) snapshot(now time.Time, sent, inFlight int) Stats {
 	out := *s
+	out.Sent, out.InFlight = sent, inFlight
 	out.Latency, out.AcceptedLatency = s.Latency.Clone(), s.AcceptedLatency.Clone()
 	if out.end.IsZero() {
-		out.end = time.Now()
+		out.end = now
 	}
-	out.LongestPause = max(s.LongestPause, out.end.Sub(s.lastBlock()))
+
+	pauseEnd := out.end
+	if inFlight > 0 {
+		pauseEnd = now
+	}
+	out.LongestPause = max(s.LongestPause, pauseEnd.Sub(s.pauseBegin))
+
 	return out
 }
 
 // Duration is the length of the interval.
 func (s Stats) Duration() time.Duration { return s.end.Sub(s.begin) }
 
-// Throughput is the number of records committed per second. It counts from the first block
-// to the last one, so that it does not depend on when within a block the interval began.
+// Throughput is the number of records committed per second. Count and time cover the whole interval, so a halt lowers it.
 func (s Stats) Throughput() float64 {
-	if s.Blocks < 2 {
+	if s.Committed == 0 {
 		return 0
 	}
-	return float64(s.Committed-s.inFirst) / s.last.Sub(s.first).Seconds()
-}
-
-func (s *Stats) lastBlock() time.Time {
-	if s.last.IsZero() {
-		return s.begin
-	}
-	return s.last
+	return float64(s.Committed) / s.Duration().Seconds()
 }
 
 func (s *Stats) addBlock(now time.Time, committed int) {
+	s.LongestPause = max(s.LongestPause, now.Sub(s.pauseBegin))
+	s.pauseBegin = now
+
 	if !s.end.IsZero() {
+		s.Late += committed
 		return
 	}
-	if s.Blocks == 0 {
-		s.first, s.inFirst = now, committed
-	}
-	s.LongestPause = max(s.LongestPause, now.Sub(s.lastBlock()))
-	s.last = now
 	s.Blocks++
 	s.Committed += committed
 }
