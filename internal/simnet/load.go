@@ -47,7 +47,7 @@ func (n *network) scheduleLoad(delay time.Duration) {
 			n.sendLoad()
 		}
 
-		untilDue := n.load.NextDue(n.now()).Sub(n.now()) + time.Microsecond // the generator counts whole microseconds
+		untilDue := n.load.NextDue(n.now()).Sub(n.now())
 		n.scheduleLoad(min(max(untilDue, minSendInterval), maxSendInterval))
 	})
 }

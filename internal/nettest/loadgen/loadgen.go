@@ -13,6 +13,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"sync"
 	"time"
@@ -108,7 +109,7 @@ func Start(ctx context.Context, o Options) (*Generator, error) {
 	nodes := o.allNodes()
 	dialer.KeepHistory(first.Status)
 	pipeline := transfers.NewPipeline(transfers.PipelineOptions{
-		Network: dialer.Network, Keys: o.Keys, Senders: len(o.Nodes), Nodes: len(nodes),
+		Network: dialer.Network, Keys: o.Keys, Senders: len(o.Nodes), Nodes: len(nodes), Seed: rand.Uint64(),
 		Rate: o.Rate, InFlight: o.InFlight, TotalInFlight: o.TotalInFlight, BatchSize: o.BatchSize,
 		Receiver: o.Receiver, CommitTimeout: o.CommitTimeout,
 	})

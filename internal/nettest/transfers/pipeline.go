@@ -18,7 +18,8 @@ const (
 type PipelineOptions struct {
 	Network        types.Hash
 	Keys           []types.PrivateKey
-	Senders, Nodes int // the further nodes are fallbacks
+	Senders, Nodes int    // the further nodes are fallbacks
+	Seed           uint64 // determines the due times
 
 	Rate, BatchSize         int
 	InFlight, TotalInFlight int
@@ -34,7 +35,7 @@ type Pipeline struct {
 	payers  []payer // by index of the account
 	lanes   []lane  // by index of the sender
 
-	start     time.Time
+	timetable timetable
 	isStopped bool
 }
 
@@ -72,7 +73,9 @@ func (p *Pipeline) Open(index int, nonce uint64, presigned int, now time.Time) {
 }
 
 // Start sets the time at which the first request is due.
-func (p *Pipeline) Start(now time.Time) { p.start = now }
+func (p *Pipeline) Start(now time.Time) {
+	p.timetable = timetable{start: now, rate: int64(p.options.Rate), seed: p.options.Seed}
+}
 
 // Stop ends new transfers. Those in flight are still repeated.
 func (p *Pipeline) Stop() { p.isStopped = true }
@@ -110,7 +113,7 @@ func (p *Pipeline) Next(sender int, now time.Time) (*Request, time.Time) {
 
 	var due time.Time // in a closed loop, a transfer is due when it is sent
 	if p.options.Rate > 0 {
-		due = dueTime(p.start, int64((l.requests*len(p.senders)+sender)*p.options.BatchSize), int64(p.options.Rate))
+		due = p.timetable.dueTime(int64((l.requests*len(p.senders) + sender) * p.options.BatchSize))
 	}
 	if wait := max(due.Sub(now), s.resumeAt.Sub(now)); wait > 0 {
 		return nil, now.Add(wait)

@@ -15,29 +15,17 @@ import (
 // The transfers of older ones count for the oldest block that is listed.
 const maxBlocks = 512
 
-// stats account for all transfers of the schedule, in which transfer n is due n/rate seconds after the
-// start. Transfers are sent in this order.
+// stats account for all transfers of a timetable. Transfers are sent in its order.
 type stats struct {
-	start  time.Time
-	rate   int64
+	timetable
 	totals nettest.LoadTotals // without Due and Waiting, which depend on the time
 
 	isStopped bool
 	required  int64 // number of transfers that must be committed: those that were sent before the stop
 }
 
-func newStats(instance string, rate int, start time.Time) *stats {
-	return &stats{start: start, rate: int64(rate), totals: nettest.LoadTotals{Instance: instance}}
-}
-
-func dueTime(start time.Time, number, rate int64) time.Time {
-	return start.Add(time.Duration(float64(number) / float64(rate) * float64(time.Second)))
-}
-
-func (s *stats) dueTime(number int64) time.Time { return dueTime(s.start, number, s.rate) }
-
-func (s *stats) dueCount(now time.Time) int64 {
-	return 1 + now.Sub(s.start).Microseconds()*s.rate/time.Second.Microseconds()
+func newStats(instance string, t timetable) *stats {
+	return &stats{timetable: t, totals: nettest.LoadTotals{Instance: instance}}
 }
 
 func (s *stats) addSent() {

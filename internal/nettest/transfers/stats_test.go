@@ -82,7 +82,7 @@ func TestBlocksListTheRunningTotal(t *testing.T) {
 }
 
 func TestOnlyTheNewestBlocksAreListed(t *testing.T) {
-	s := newStats("", 1, time.Time{})
+	s := newStats("", timetable{rate: 1})
 	for height := range int64(maxBlocks + 2) {
 		s.addCommitted(height+1, time.Second)
 	}
