@@ -7,6 +7,9 @@ import (
 	"strings"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/basics/printable"
 )
@@ -106,7 +109,7 @@ func (m loadMeter) describeShortfall(s *v1alpha1.TestStepStatus) string {
 
 	rate := int64(m.test.load.Rate)
 	tolerance := max(rate, s.Load.Due*rateTolerance/100)
-	inFlight := int64(2 * s.MaxBlockTime.Seconds() * float64(rate)) // a transfer can just miss a block
+	inFlight := int64(2 * m.usualPause(s).Seconds() * float64(rate)) // a transfer can just miss a block
 	isChainSlow := s.Load.Sent-s.Load.Committed-m.uncountedCommits() > tolerance+inFlight
 	isSent := s.Load.Due-s.Load.Sent <= tolerance
 	if isSent && !isChainSlow {
@@ -122,7 +125,9 @@ func (m loadMeter) describeShortfall(s *v1alpha1.TestStepStatus) string {
 	case s.Duration.Duration == 0:
 		reason = "the step ended at once"
 	case isChainSlow || int64(m.Load.Pending) >= rate:
-		reason = fmt.Sprintf("the chain committed only %.0f per second", float64(s.Load.Committed)/s.Duration.Seconds())
+		committed, _ := CommittedPerSecond(s)
+		reason = fmt.Sprintf("the chain committed only %.0f per second, and its longest pause was %s",
+			committed, formatValue(s.MaxBlockTime.Duration))
 	}
 
 	if isSent {
@@ -131,6 +136,23 @@ func (m loadMeter) describeShortfall(s *v1alpha1.TestStepStatus) string {
 	}
 	return fmt.Sprintf("%s stayed below its rate of %d per second, with %d of %d transfers sent: %s",
 		ownLoad, rate, s.Load.Sent, s.Load.Due, reason)
+}
+
+// usualPause returns the longest time without a block that excuses waiting transfers. A halt must not excuse itself,
+// so that is at most a fifth of the step, unless the network's block interval is longer.
+func (m loadMeter) usualPause(s *v1alpha1.TestStepStatus) time.Duration {
+	limit := max(s.Duration.Duration/5, ptr.Deref(m.Network.Spec.Consensus.MinBlockInterval, metav1.Duration{}).Duration)
+	return min(s.MaxBlockTime.Duration, limit)
+}
+
+// IsBelowRate reports whether a check is that of the load's rate, and has held only because it names the causes of a shortfall.
+func IsBelowRate(status *v1alpha1.PosTestStatus, c *v1alpha1.TestCheck) bool {
+	return c.Name == checkRate && c.Result == v1alpha1.CheckHeld && slices.ContainsFunc(status.Steps, hasShortfall)
+}
+
+// hasShortfall reports whether the message of a step is from describeShortfall.
+func hasShortfall(s v1alpha1.TestStepStatus) bool {
+	return s.Verdict == v1alpha1.VerdictPassed && s.Load != nil && s.Message != ""
 }
 
 // uncountedCommits returns the transfers that the generator has seen committed, and that no step has counted yet.
@@ -179,7 +201,7 @@ func (m loadMeter) observeTransfers() {
 			sent += s.Load.Sent
 			due += s.Load.Due
 		}
-		if s.Message != "" { // that of a step that passed is from describeShortfall
+		if hasShortfall(s) {
 			shortfalls = append(shortfalls, fmt.Sprintf("in step %q, %s", s.Name, s.Message))
 		}
 	}

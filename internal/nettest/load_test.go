@@ -152,6 +152,13 @@ func TestLoadShortfall(t *testing.T) {
 			totals.Sent += 1000
 			p.finish()
 			p.want("Passed", "/rate Held: "+tt.want)
+
+			for _, c := range p.result.Checks {
+				want := c.Name == "rate" && strings.HasPrefix(tt.want, "in step")
+				if got := nettest.IsBelowRate(p.result, &c); got != want {
+					t.Errorf("check %s: IsBelowRate is %v, want %v", c.Name, got, want)
+				}
+			}
 		})
 	}
 }
@@ -166,6 +173,22 @@ func TestLoadShortfallNamesAHalt(t *testing.T) {
 	p.poll(10 * time.Second)
 
 	if got := p.result.Steps[0].Message; !strings.Contains(got, "50 of 100 transfers sent: no quorum") {
+		t.Errorf("the message is %q", got)
+	}
+}
+
+// All transfers are sent, and the chain stands still for the last 8 of 12 s.
+func TestLongPauseDoesNotExcuseAShortfall(t *testing.T) {
+	var totals nettest.LoadTotals
+	p := newPollFixture(t, "load: {rate: 10}\nsteps: [{name: a, for: 12s}]")
+	p.change = loadWithTotals(&totals)
+	p.begin("a")
+
+	p.addBlock(4*time.Second, nettest.Block{})
+	totals = nettest.LoadTotals{Due: 120, Sent: 120, Committed: 40, Blocks: []nettest.LoadBlock{{Height: 1, Committed: 40}}}
+	p.poll(12 * time.Second)
+
+	if got := p.result.Steps[0].Message; !strings.Contains(got, "40 of 120 transfers were committed") {
 		t.Errorf("the message is %q", got)
 	}
 }

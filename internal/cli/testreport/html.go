@@ -107,7 +107,9 @@ func (v runView) Checks(step string) []checkView {
 	var checks []checkView
 	for i := range v.Status.Checks {
 		if c := &v.Status.Checks[i]; c.Step == step {
-			checks = append(checks, checkView{TestCheck: c, At: v.Offset(c.Time), IsFirstViolation: c == v.Violation})
+			checks = append(checks, checkView{
+				TestCheck: c, Result: shownResult(v.Status, c), At: v.Offset(c.Time), IsFirstViolation: c == v.Violation,
+			})
 		}
 	}
 	return checks
@@ -115,6 +117,7 @@ func (v runView) Checks(step string) []checkView {
 
 type checkView struct {
 	*v1alpha1.TestCheck
+	Result           v1alpha1.CheckResult // replaces the stored one
 	At               string
 	IsFirstViolation bool
 }
@@ -139,7 +142,7 @@ func (v runView) OffsetOf(t time.Time) string {
 func (v runView) Count(result v1alpha1.CheckResult) int {
 	count := 0
 	for _, c := range v.Status.Checks {
-		if c.Result == result {
+		if shownResult(v.Status, &c) == result {
 			count++
 		}
 	}

@@ -221,10 +221,21 @@ func checkTable(s *v1alpha1.PosTestStatus) []string {
 	var rows [][]any
 	for _, c := range commandFirst(s.Checks) {
 		if !slices.Contains(s.SkippedSteps, c.Step) {
-			rows = append(rows, []any{c.Result, cmp.Or(c.Step, "-"), c.Name, c.Evidence})
+			rows = append(rows, []any{shownResult(s, &c), cmp.Or(c.Step, "-"), c.Name, c.Evidence})
 		}
 	}
 	return table([]any{"RESULT", "STEP", "CHECK", "EVIDENCE"}, rows)
+}
+
+// resultBelow is shown for a load below its rate. The status has Held, because any other result prevents a pass.
+const resultBelow v1alpha1.CheckResult = "Below"
+
+// shownResult returns the result of a check for the terminal and the report.
+func shownResult(s *v1alpha1.PosTestStatus, c *v1alpha1.TestCheck) v1alpha1.CheckResult {
+	if nettest.IsBelowRate(s, c) {
+		return resultBelow
+	}
+	return c.Result
 }
 
 func nodeTable(nodes []v1alpha1.TestedNode) []string {

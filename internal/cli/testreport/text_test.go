@@ -52,3 +52,18 @@ func TestJUnitHasCaseForAlways(t *testing.T) {
 		}
 	}
 }
+
+func TestShortfallIsShownAsBelow(t *testing.T) {
+	for message, want := range map[string]v1alpha1.CheckResult{"": v1alpha1.CheckHeld, "a cause": resultBelow} {
+		r := tenSeconds(v1alpha1.TestStep{})
+		s := &r.Test.Status
+		s.Steps[0].Verdict, s.Steps[0].Message, s.Steps[0].Load = v1alpha1.VerdictPassed, message, &v1alpha1.TestLoadStatus{}
+		s.Checks = []v1alpha1.TestCheck{{Name: "rate", Result: v1alpha1.CheckHeld}}
+
+		row := checkTable(s)[2]
+		inReport := runView{Status: s}.Checks("")[0].Result
+		if !strings.Contains(row, string(want)) || inReport != want || s.Checks[0].Result != v1alpha1.CheckHeld {
+			t.Errorf("want %s: the terminal has %q, the report %s, and the status %s", want, row, inReport, s.Checks[0].Result)
+		}
+	}
+}
