@@ -13,6 +13,9 @@ const (
 	maxBuckets = 1000
 )
 
+// LatencyResolution is the fraction by which a latency in the status of a test can be rounded up.
+const LatencyResolution = bucketGrowth - 1
+
 var logGrowth = math.Log(bucketGrowth)
 
 // Histogram counts latencies in buckets of exponential size. The zero value is empty.

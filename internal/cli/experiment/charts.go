@@ -2,6 +2,7 @@ package experiment
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"strings"
 
@@ -17,6 +18,8 @@ const (
 
 	// lineOffset moves each line to the right of the one before it, so that equal results stay visible.
 	lineOffset = 3.0
+	// margin extends the range of an axis beyond its outer marks.
+	margin = 1.05
 )
 
 const (
@@ -206,10 +209,9 @@ func (d drawing) constant(m measure) (text string, isConstant bool) {
 
 // draw returns the chart of a measure. The values that it should have, if there are any, appear as crosses.
 func (d drawing) draw(m measure, expected ...measure) *plot.Chart {
-	c := &plot.Chart{
-		Picture: plot.New(pictureWidth, pictureHeight), Left: plotLeft, Top: plotTop, Width: plotWidth, Height: plotHeight,
-		XMin: d.x.low, XMax: d.x.high, YMax: d.upperLimit(append(expected, m)),
-	}
+	c := newChart()
+	c.XMin, c.XMax = d.x.low, d.x.high
+	c.YMin, c.YMax = d.limits(append(expected, m))
 	c.Title(m.title)
 	c.Grid()
 	c.AxisWith(printable.Truncate(d.x.label, maxLabelBytes), d.x.ticks)
@@ -227,21 +229,35 @@ func (d drawing) draw(m measure, expected ...measure) *plot.Chart {
 	return c
 }
 
-// upperLimit leaves room for the highest mark. With a range of at least 2, the ticks are integers.
-func (d drawing) upperLimit(measures []measure) float64 {
-	highest := 2.0
+func newChart() *plot.Chart {
+	return &plot.Chart{Picture: plot.New(pictureWidth, pictureHeight), Left: plotLeft, Top: plotTop, Width: plotWidth, Height: plotHeight}
+}
+
+// limits returns the vertical range of a chart.
+func (d drawing) limits(measures []measure) (low, high float64) {
+	var marks []mark
 	for _, m := range measures {
 		for _, s := range d.lines {
-			for _, mark := range d.marks(m, s) {
-				highest = max(highest, mark.high)
-			}
+			marks = append(marks, d.marks(m, s)...)
 		}
 	}
 
-	return 1.05 * highest
+	return verticalRange(marks, measures[0].decimals)
 }
 
-// drawSeries connects the centers, and draws the range of the seeds as a vertical bar.
+// verticalRange includes 0, and leaves room for the outer marks. It spans at least two units of the last decimal, so that no
+// tick has more decimals than the values.
+func verticalRange(marks []mark, decimals int) (low, high float64) {
+	high = 2 * math.Pow10(-decimals)
+	for _, m := range marks {
+		low = min(low, m.low)
+		high = max(high, m.high)
+	}
+
+	return margin * low, margin * high
+}
+
+// drawSeries connects the centers, and draws the range of the runs as a vertical bar.
 func drawSeries(c *plot.Chart, color string, marks []mark) {
 	var centers []plot.Point
 	for _, m := range marks {

@@ -44,14 +44,17 @@ func columns(factors []Factor, rows []Row) []column {
 		numberColumn("blocks", func(r Row) float64 { return float64(r.Blocks) }),
 		numberColumn("longestPauseSeconds", func(r Row) float64 { return r.LongestPauseSeconds }),
 		numberColumn("maxRound", func(r Row) float64 { return float64(r.MaxRound) }),
+		numberColumn("failedRounds", func(r Row) float64 { return float64(r.FailedRounds) }),
 		loadColumn("sent", func(l *Load) any { return l.Sent }),
 		loadColumn("committed", func(l *Load) any { return l.Committed }),
+		loadColumn("perSecond", func(l *Load) any { return optionalCell(l.PerSecond) }),
 		loadColumn("waiting", func(l *Load) any { return l.Waiting }),
 		loadColumn("p50Seconds", func(l *Load) any { return latencyCell(l.P50Seconds) }),
 		loadColumn("p50IsLowerBound", func(l *Load) any { return l.P50IsLowerBound }),
 		loadColumn("p99Seconds", func(l *Load) any { return latencyCell(l.P99Seconds) }),
 		loadColumn("p99IsLowerBound", func(l *Load) any { return l.P99IsLowerBound }),
 	)
+	all = append(all, measureColumns(rows)...)
 	all = append(all, validatorColumns("stake", rows, func(r Row) map[string]int64 { return r.Stake })...)
 	all = append(all, validatorColumns("won", rows, func(r Row) map[string]int64 { return r.Won })...)
 	all = append(all, validatorColumns("missed", rows, func(r Row) map[string]int64 { return r.Missed })...)
@@ -76,7 +79,7 @@ func numberColumn(name string, number func(Row) float64) column {
 		if !r.isMeasured {
 			return ""
 		}
-		return strconv.FormatFloat(number(r), 'f', -1, 64)
+		return formatNumber(number(r))
 	}}
 }
 
@@ -87,6 +90,19 @@ func loadColumn(name string, value func(*Load) any) column {
 		}
 		return fmt.Sprint(value(r.Load))
 	}}
+}
+
+func measureColumns(rows []Row) (all []column) {
+	for _, name := range measureNames(rows) {
+		all = append(all, column{"measures." + name, func(r Row) string {
+			if value, exists := r.Measures[name]; exists {
+				return formatNumber(value)
+			}
+			return ""
+		}})
+	}
+
+	return all
 }
 
 func validatorColumns(name string, rows []Row, counts func(Row) map[string]int64) (all []column) {
@@ -117,5 +133,14 @@ func latencyCell(seconds float64) string {
 	if seconds == 0 { // none was measured
 		return ""
 	}
-	return strconv.FormatFloat(seconds, 'f', -1, 64)
+	return formatNumber(seconds)
 }
+
+func optionalCell(value *float64) string {
+	if value == nil {
+		return ""
+	}
+	return formatNumber(*value)
+}
+
+func formatNumber(value float64) string { return strconv.FormatFloat(value, 'f', -1, 64) }

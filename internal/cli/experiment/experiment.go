@@ -89,11 +89,7 @@ func (e *Experiment) Count() (finished, passed int) {
 // without a step, so that no failure is missing.
 func (e *Experiment) Rows(test string) (rows []Row) {
 	for _, c := range e.Combinations {
-		settings := map[string]string{}
-		for i, value := range c.Levels {
-			settings[e.Factors[i].Name] = value
-		}
-
+		settings := e.settings(c.Levels)
 		for _, run := range c.Runs {
 			steps := run.Rows
 			if len(steps) == 0 {
@@ -111,4 +107,14 @@ func (e *Experiment) Rows(test string) (rows []Row) {
 	}
 
 	return rows
+}
+
+// settings returns the values of a combination by the names of their factors.
+func (e *Experiment) settings(levels Levels) map[string]string {
+	settings := map[string]string{}
+	for i, value := range levels {
+		settings[e.Factors[i].Name] = value
+	}
+
+	return settings
 }

@@ -32,8 +32,8 @@ func cellsOf(t Table) (lines []string) {
 
 func TestTableSummarizesTheSeeds(t *testing.T) {
 	seed := uint64(7)
-	fast := &Load{Committed: 50, P50Seconds: 0.1, P99Seconds: 0.2}
-	stuck := &Load{Waiting: 9, P50Seconds: 0.5, P50IsLowerBound: true, P99Seconds: 0.2}
+	fast := &Load{Committed: 999, PerSecond: new(50.0), P50Seconds: 0.1, P99Seconds: 0.2}
+	stuck := &Load{PerSecond: new(0.0), Waiting: 9, P50Seconds: 0.5, P50IsLowerBound: true, P99Seconds: 0.2}
 	neverBegun := Run{Seed: &seed, Verdict: failed, Replay: "first", Rows: []Row{{Step: "a", Verdict: failed}}}
 
 	e := &Experiment{Factors: []Factor{{Name: "x"}}, Repeats: 3, Combinations: []Combination{
@@ -52,11 +52,11 @@ func TestTableSummarizesTheSeeds(t *testing.T) {
 
 	table := e.Table()
 	want := []string{
-		"odd | a | 3 Passed | 2 (1-90) | 50 (0-50) | 0 (0-9) | >=100 (100-500) | 200",
-		"even | a | 2 Passed, 1 Failed | 15 (10-20) | 50 | 0 | 100 | 200",
-		"no step | - | 1 Error | - | - | - | - | -",
-		"last | a | 1 Passed | 1 | 0 | 0 | - | -",
-		"last | final check | 1 Failed | - | - | - | - | -",
+		"odd | a | 3 Passed | 2 (1-90) | 0 | 50.0 (0.0-50.0) | 0 (0-9) | >=100 (100-500) | 200",
+		"even | a | 2 Passed, 1 Failed | 15 (10-20) | 0 | 50.0 | 0 | 100 | 200",
+		"no step | - | 1 Error | - | - | - | - | - | -",
+		"last | a | 1 Passed | 1 | 0 | - | 0 | - | -",
+		"last | final check | 1 Failed | - | - | - | - | - | -",
 	}
 	if got := cellsOf(table); !slices.Equal(got, want) {
 		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
@@ -85,7 +85,8 @@ func TestStepsOfUnequalLengthShowIt(t *testing.T) {
 	e := &Experiment{Factors: []Factor{{Name: "x"}}, Repeats: 1, Combinations: []Combination{
 		{Levels: Levels{"short"}, Runs: []Run{passedRun(short)}}, {Levels: Levels{"long"}, Runs: []Run{passedRun(long)}},
 	}}
-	if got, want := cellsOf(e.Table()), []string{"short | a | Passed | 2.1 | 5", "long | a | Passed | 20.0 | 9"}; !slices.Equal(got, want) {
+	want := []string{"short | a | Passed | 2.1 | 5 | 0", "long | a | Passed | 20.0 | 9 | 0"}
+	if got := cellsOf(e.Table()); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
@@ -280,6 +281,42 @@ func TestLineReplacesAChartWithoutAChange(t *testing.T) {
 		hasChart := slices.ContainsFunc(panels[0].Charts, func(c Chart) bool { return c.Title == blocks.title })
 		if hasLine != tt.isConstant || hasChart == tt.isConstant {
 			t.Errorf("%s: got the lines %q and %d charts", name, panels[0].Constants, len(panels[0].Charts))
+		}
+	}
+}
+
+func TestOwnMeasuresAreColumnsAndCharts(t *testing.T) {
+	row := func(failedRounds int64, values map[string]float64) Row {
+		names := []string{"count", "error", "gain", "share"}
+		return Row{Step: "a", Verdict: passed, isMeasured: true, FailedRounds: failedRounds, Measures: values, measureNames: names}
+	}
+
+	e := grid(numbered("x", 2))
+	e.Combinations[0].Runs = []Run{passedRun(row(3, map[string]float64{"count": 1200, "gain": -12.5, "share": 0.03126}))}
+	e.Combinations[1].Runs = []Run{
+		passedRun(row(0, map[string]float64{"count": 7, "gain": -3, "share": 0.25})),
+		passedRun(row(0, map[string]float64{"count": 7, "gain": 1})),
+	}
+
+	want := []string{"0 | a | Passed | 0 | 3 | 1200 | - | -12.5 | 0.031", "1 | a | Passed | 0 | 0 | 7 | - | -1.0 (-3.0 to 1.0) | 0.250"}
+	if got := cellsOf(e.Table()); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+
+	d := drawing{x: newAxis(e.Factors[0]), lines: e.seriesOf(nil, newAxis(e.Factors[0]))}
+	measures := e.measures()
+	gain, share := d.draw(measures[4]), d.draw(measures[5])
+	if gain.YMin > -12.5 || gain.YMax < 1 || share.YMin != 0 || share.YMax > 0.5 {
+		t.Errorf("the charts span %v to %v, and %v to %v", gain.YMin, gain.YMax, share.YMin, share.YMax)
+	}
+
+	records, err := csv.NewReader(bytes.NewReader(CSV(e.Factors, e.Rows("t")))).ReadAll()
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range map[string]string{"measures.share": "0.03126", "measures.gain": "-12.5", "measures.error": "", "failedRounds": "3"} {
+		if got := records[1][slices.Index(records[0], name)]; got != want {
+			t.Errorf("%s: got %q, want %q", name, got, want)
 		}
 	}
 }

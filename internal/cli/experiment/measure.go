@@ -1,8 +1,12 @@
 package experiment
 
 import (
+	"maps"
+	"math"
 	"slices"
 	"strconv"
+
+	"github.com/posnet/posnet/internal/nettest"
 )
 
 // sample is the value of a measure in one row.
@@ -10,6 +14,7 @@ type sample struct {
 	value        float64
 	isLowerBound bool
 	total        float64 // of which a share is a percentage
+	resolution   float64 // by which the value of an equal run can differ, because of how it is measured
 }
 
 // measure is a number that tables and charts compare.
@@ -17,6 +22,7 @@ type measure struct {
 	header, title string
 	decimals      int
 	isShare       bool
+	isCount       bool // it grows with the length of a step
 	of            func(*Combination, Row) (sample, bool)
 }
 
@@ -25,120 +31,136 @@ func (m measure) format(value float64) string { return strconv.FormatFloat(value
 // hasRange reports whether the runs differ in the digits that are shown.
 func (m measure) hasRange(s spread) bool { return m.format(s.low) != m.format(s.high) }
 
-var blocks = measure{header: "BLOCKS", title: "Blocks", of: func(_ *Combination, r Row) (sample, bool) {
-	return sample{value: float64(r.Blocks)}, r.isMeasured
-}}
+// A step can end just before a block or just after it, so its counts resolve nothing finer than one block.
+var (
+	blocks = measure{header: "BLOCKS", title: "Blocks", isCount: true, of: func(_ *Combination, r Row) (sample, bool) {
+		return sample{value: float64(r.Blocks), resolution: 1}, r.isMeasured
+	}}
 
-var seconds = measure{header: "SECONDS", title: "Length of the step, in s", decimals: 1, of: func(_ *Combination, r Row) (sample, bool) {
-	return sample{value: r.Seconds}, r.isMeasured
-}}
+	failedRounds = measure{header: "FAILED ROUNDS", title: "Failed rounds", isCount: true, of: func(_ *Combination, r Row) (sample, bool) {
+		return sample{value: float64(r.FailedRounds)}, r.isMeasured
+	}}
 
-var loadMeasures = []measure{
-	loadMeasure("COMMITTED", "Committed transfers", func(l *Load) (sample, bool) {
-		return sample{value: float64(l.Committed)}, true
-	}),
-	loadMeasure("WAITING", "Waiting transfers", func(l *Load) (sample, bool) {
-		return sample{value: float64(l.Waiting)}, true
-	}),
-	loadMeasure("P50 MS", "Median latency, in ms", func(l *Load) (sample, bool) {
-		return sample{value: 1000 * l.P50Seconds, isLowerBound: l.P50IsLowerBound}, l.P50Seconds > 0
-	}),
-	loadMeasure("P99 MS", "99th percentile of the latency, in ms", func(l *Load) (sample, bool) {
-		return sample{value: 1000 * l.P99Seconds, isLowerBound: l.P99IsLowerBound}, l.P99Seconds > 0
-	}),
+	seconds = measure{header: "SECONDS", title: "Length of the step, in s", decimals: 1, of: func(_ *Combination, r Row) (sample, bool) {
+		return sample{value: r.Seconds}, r.isMeasured
+	}}
+
+	perSecond = measure{header: "PER SECOND", title: "Committed transfers per second", decimals: 1, of: ofLoad(func(r Row) (sample, bool) {
+		if !r.hasRate() {
+			return sample{}, false
+		}
+		return sample{value: *r.Load.PerSecond, resolution: r.transfersPerBlock() / r.Seconds}, true
+	})}
+
+	waiting = measure{header: "WAITING", title: "Waiting transfers", isCount: true, of: ofLoad(func(r Row) (sample, bool) {
+		return sample{value: float64(r.Load.Waiting), resolution: r.transfersPerBlock()}, true
+	})}
+
+	p50 = measure{header: "P50 MS", title: "Median latency, in ms", of: ofLoad(func(r Row) (sample, bool) {
+		return latency(r.Load.P50Seconds, r.Load.P50IsLowerBound)
+	})}
+
+	p99 = measure{header: "P99 MS", title: "99th percentile of the latency, in ms", of: ofLoad(func(r Row) (sample, bool) {
+		return latency(r.Load.P99Seconds, r.Load.P99IsLowerBound)
+	})}
+)
+
+func latency(seconds float64, isLowerBound bool) (_ sample, isMeasured bool) {
+	milliseconds := 1000 * seconds
+
+	return sample{value: milliseconds, isLowerBound: isLowerBound, resolution: milliseconds * nettest.LatencyResolution}, seconds > 0
 }
 
-func loadMeasure(header, title string, of func(*Load) (sample, bool)) measure {
-	return measure{header: header, title: title, of: func(_ *Combination, r Row) (sample, bool) {
+// ofLoad has no sample for a row without a load.
+func ofLoad(of func(Row) (sample, bool)) func(*Combination, Row) (sample, bool) {
+	return func(_ *Combination, r Row) (sample, bool) {
 		if r.Load == nil {
 			return sample{}, false
 		}
-		return of(r.Load)
+		return of(r)
+	}
+}
+
+// significantDigits are shown of the largest value of a user's measure.
+const significantDigits = 3
+
+// ownMeasure returns an entry of spec.measures, with the decimals that suit its values.
+func ownMeasure(name string, rows []Row) measure {
+	m := measure{header: name, title: name, of: func(_ *Combination, r Row) (sample, bool) {
+		value, exists := r.Measures[name]
+		return sample{value: value}, exists
 	}}
+
+	var largest float64
+	hasFraction := false
+	for _, r := range rows {
+		value := r.Measures[name]
+		largest = max(largest, math.Abs(value))
+		hasFraction = hasFraction || value != math.Trunc(value)
+	}
+
+	if hasFraction {
+		integerDigits := 1 + int(math.Floor(math.Log10(largest)))
+		m.decimals = max(0, significantDigits-integerDigits)
+	}
+	return m
+}
+
+// measureNames returns the names in spec.measures of all tests of some rows.
+func measureNames(rows []Row) []string {
+	names := map[string]bool{}
+	for _, r := range rows {
+		for _, name := range r.measureNames {
+			names[name] = true
+		}
+	}
+
+	return slices.Sorted(maps.Keys(names))
+}
+
+// lengthTolerance is the fraction by which the lengths of a step may differ and still count as equal. With real nodes, a step
+// ends at the first poll after its time.
+const lengthTolerance = 0.01
+
+func haveEqualLengths(a, b Row) bool {
+	return math.Abs(a.Seconds-b.Seconds) <= lengthTolerance*max(a.Seconds, b.Seconds)
 }
 
 // measures has the length of the steps if that varies, because counts then cover different times. It has the measures of
 // the load if there is one.
 func (e *Experiment) measures() []measure {
+	var rows []Row
 	var hasLoad, lengthVaries bool
-	lengths := map[int]float64{} // by step
+	firstOfStep := map[int]Row{}
 
 	for _, c := range e.Combinations {
 		for _, run := range c.Runs {
 			for step, row := range run.Rows {
 				hasLoad = hasLoad || row.Load != nil
-				if row.isMeasured && !row.isFinal {
-					other, isKnown := lengths[step]
-					lengthVaries = lengthVaries || (isKnown && other != row.Seconds)
-					lengths[step] = row.Seconds
+				if row.isFinal {
+					continue
+				}
+
+				rows = append(rows, row)
+				if first, isKnown := firstOfStep[step]; row.isMeasured && isKnown {
+					lengthVaries = lengthVaries || !haveEqualLengths(first, row)
+				} else if row.isMeasured {
+					firstOfStep[step] = row
 				}
 			}
 		}
 	}
 
-	all := []measure{blocks}
+	var all []measure
 	if lengthVaries {
-		all = []measure{seconds, blocks}
+		all = append(all, seconds)
 	}
+	all = append(all, blocks, failedRounds)
 	if hasLoad {
-		all = append(all, loadMeasures...)
+		all = append(all, perSecond, waiting, p50, p99)
+	}
+	for _, name := range measureNames(rows) {
+		all = append(all, ownMeasure(name, rows))
 	}
 	return all
-}
-
-// spread summarizes a measure over the seeds. Its center is the median, and a lower bound if one sample is. A share
-// is that of all seeds together instead, so that the shares add up, and each block counts the same.
-type spread struct {
-	center, low, high float64
-	isLowerBound      bool
-}
-
-// spreadOf returns false if no run has measured the step.
-func (c *Combination) spreadOf(m measure, step int) (s spread, ok bool) {
-	var values []float64
-	var weightedSum, total float64
-	for _, row := range c.rowsOf(step) {
-		if one, ok := m.of(c, row); ok {
-			values = append(values, one.value)
-			weightedSum += one.value * one.total
-			total += one.total
-			s.isLowerBound = s.isLowerBound || one.isLowerBound
-		}
-	}
-
-	count := len(values)
-	if count == 0 {
-		return spread{}, false
-	}
-
-	slices.Sort(values)
-	s.low = values[0]
-	s.high = values[count-1]
-	s.center = (values[(count-1)/2] + values[count/2]) / 2
-	if m.isShare {
-		s.center = weightedSum / total
-	}
-	return s, true
-}
-
-// rowsOf returns the rows of the runs that have reached a step.
-func (c *Combination) rowsOf(step int) (rows []Row) {
-	for _, run := range c.Runs {
-		if step < len(run.Rows) {
-			rows = append(rows, run.Rows[step])
-		}
-	}
-
-	return rows
-}
-
-// steps returns the rows of the run that has come furthest.
-func (c *Combination) steps() (longest []Row) {
-	for _, run := range c.Runs {
-		if len(run.Rows) > len(longest) {
-			longest = run.Rows
-		}
-	}
-
-	return longest
 }

@@ -2,8 +2,12 @@ package experiment
 
 import (
 	"maps"
+	"slices"
+	"strconv"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/nettest"
+	"github.com/posnet/posnet/internal/nettest/testfault"
 )
 
 // Row has the numbers of one step of one run. It is a row of a table, so it repeats the test and the seed, and its
@@ -20,6 +24,7 @@ type Row struct {
 	Blocks              int64   `json:"blocks"` // as the variable: without those that were in flight
 	LongestPauseSeconds float64 `json:"longestPauseSeconds"`
 	MaxRound            int64   `json:"maxRound"`
+	FailedRounds        int64   `json:"failedRounds"`
 
 	// These have an entry for each validator, also if it is 0. A mean would skip a missing entry, and be too high.
 	Stake  map[string]int64 `json:"stake,omitempty"`
@@ -28,11 +33,16 @@ type Row struct {
 
 	Load *Load `json:"load,omitempty"`
 
+	// Measures are the results of spec.measures. One that had an error is absent.
+	Measures map[string]float64 `json:"measures,omitempty"`
+
 	RunVerdict v1alpha1.Verdict `json:"runVerdict,omitempty"`
 	Replay     string           `json:"replay,omitempty"`
 
-	isMeasured bool // the faults of the step have taken effect
-	isFinal    bool // it is posnet's own last step
+	isMeasured   bool // the faults of the step have taken effect
+	isFinal      bool // it is posnet's own last step
+	hasFaults    bool
+	measureNames []string // all of spec.measures, sorted
 }
 
 // Load counts the transfers of the load in a step. The latencies are absent if none was measured.
@@ -41,21 +51,37 @@ type Load struct {
 	Committed int64 `json:"committed"`
 	Waiting   int64 `json:"waiting"`
 
+	PerSecond *float64 `json:"perSecond,omitempty"` // in the step's own blocks; a step of length 0 has none
+
 	P50Seconds      float64 `json:"p50Seconds,omitempty"`
 	P50IsLowerBound bool    `json:"p50IsLowerBound"`
 	P99Seconds      float64 `json:"p99Seconds,omitempty"`
 	P99IsLowerBound bool    `json:"p99IsLowerBound"`
 }
 
+func (r Row) hasRate() bool { return r.Load != nil && r.Load.PerSecond != nil }
+
+// committedInStep counts the transfers in the step's own blocks.
+func (r Row) committedInStep() float64 {
+	if !r.hasRate() {
+		return 0
+	}
+	return *r.Load.PerSecond * r.Seconds
+}
+
+func (r Row) transfersPerBlock() float64 { return r.committedInStep() / float64(max(1, r.Blocks)) }
+
 // RowsOf returns a row for each step of a test that has begun. A step whose faults never took effect has measured
 // nothing, so its numbers are 0.
 func RowsOf(t *v1alpha1.PosTest, seed *uint64) []Row {
 	ownSteps := max(1, len(t.Spec.Steps)) // a test without steps gets one
+	measureNames := slices.Sorted(maps.Keys(t.Spec.Measures))
 
 	var rows []Row
 	for i := range t.Status.Steps {
 		s := &t.Status.Steps[i]
-		row := Row{Test: t.Name, Seed: seed, Step: s.Name, Verdict: s.Verdict, isFinal: i == ownSteps}
+		row := Row{Test: t.Name, Seed: seed, Step: s.Name, Verdict: s.Verdict, isFinal: i == ownSteps, measureNames: measureNames}
+		row.hasFaults = i < len(t.Spec.Steps) && len(testfault.Of(&t.Spec.Steps[i])) > 0
 		if s.StartTime != nil {
 			row.setNumbers(s)
 		}
@@ -71,6 +97,7 @@ func (r *Row) setNumbers(s *v1alpha1.TestStepStatus) {
 	r.Blocks = max(0, s.Height-s.FromHeight-s.InFlight)
 	r.LongestPauseSeconds = s.MaxBlockTime.Seconds()
 	r.MaxRound = s.MaxRound
+	r.FailedRounds = s.FailedRounds
 
 	r.Won = s.Won
 	r.Missed = map[string]int64{}
@@ -84,6 +111,16 @@ func (r *Row) setNumbers(s *v1alpha1.TestStepStatus) {
 			Sent: l.Sent, Committed: l.Committed, Waiting: l.Waiting,
 			P50Seconds: l.P50.Seconds(), P50IsLowerBound: l.P50IsLowerBound,
 			P99Seconds: l.P99.Seconds(), P99IsLowerBound: l.P99IsLowerBound,
+		}
+	}
+	if rate, isKnown := nettest.CommittedPerSecond(s); isKnown {
+		r.Load.PerSecond = &rate
+	}
+
+	r.Measures = map[string]float64{}
+	for name, text := range s.Measures {
+		if value, err := strconv.ParseFloat(text, 64); err == nil {
+			r.Measures[name] = value
 		}
 	}
 }

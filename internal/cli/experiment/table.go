@@ -45,7 +45,7 @@ func (e *Experiment) Tables() []Table {
 func (e *Experiment) Table() Table {
 	measures := e.measures()
 
-	t := Table{Title: "Results", Header: e.header("VERDICT")}
+	t := Table{Title: "Results", Header: header(e.Factors, "VERDICT")}
 	for _, m := range measures {
 		t.Header = append(t.Header, m.header)
 	}
@@ -65,12 +65,13 @@ func (e *Experiment) Table() Table {
 	return t
 }
 
-func (e *Experiment) header(more ...string) (header []string) {
-	for _, factor := range e.Factors {
-		header = append(header, factor.Name)
+func header(factors []Factor, more ...string) []string {
+	var names []string
+	for _, factor := range factors {
+		names = append(names, factor.Name)
 	}
 
-	return slices.Concat(header, []string{"STEP"}, more)
+	return slices.Concat(names, []string{"STEP"}, more)
 }
 
 func (e *Experiment) linesOf(c *Combination, measures []measure) (lines []Line) {

@@ -107,7 +107,7 @@ func (e *Experiment) largestGap(entry string) (gap float64) {
 // Wins compares the blocks that the entries of spec.validators have won with their stakes. It has no lines unless two have stake.
 func (e *Experiment) Wins() Table {
 	rivals, omitted := e.shownRivals()
-	t := Table{Title: "Stakes and wins", Header: e.header(rivals...)}
+	t := Table{Title: "Stakes and wins", Header: header(e.Factors, rivals...)}
 	if len(rivals) == 0 {
 		return t
 	}

@@ -1,0 +1,47 @@
+package experiment
+
+import (
+	"reflect"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+)
+
+func TestRowsHaveTheNumbersOfTheirSteps(t *testing.T) {
+	test := &v1alpha1.PosTest{Spec: v1alpha1.PosTestSpec{
+		Measures: map[string]string{"share": "1.0", "count": "1", "broken": "1 / 0"},
+		Steps:    []v1alpha1.TestStep{{Name: "calm"}, {Name: "outage", Stop: []string{"alice"}}},
+	}}
+	test.Status.Steps = []v1alpha1.TestStepStatus{
+		{
+			Name: "calm", StartTime: &metav1.MicroTime{}, Duration: metav1.Duration{Duration: 20 * time.Second},
+			FromHeight: 3, Height: 13, MaxRound: 2, FailedRounds: 5,
+			Measures: map[string]string{"share": "0.25", "count": "1e+06"},
+			Load:     &v1alpha1.TestLoadStatus{Sent: 170, Committed: 160, CommittedInStep: new(int64(150)), Waiting: 11},
+		},
+		{Name: "outage", StartTime: &metav1.MicroTime{}, Load: &v1alpha1.TestLoadStatus{CommittedInStep: new(int64)}},
+		{Name: "final check"},
+	}
+
+	rows := RowsOf(test, nil)
+	want := Row{
+		Step: "calm", Seconds: 20, Blocks: 10, MaxRound: 2, FailedRounds: 5, Missed: map[string]int64{},
+		Load:     &Load{Sent: 170, Committed: 160, Waiting: 11, PerSecond: new(7.5)},
+		Measures: map[string]float64{"share": 0.25, "count": 1e6},
+
+		isMeasured: true, measureNames: []string{"broken", "count", "share"},
+	}
+	if !reflect.DeepEqual(rows[0], want) {
+		t.Errorf("got %+v, want %+v", rows[0], want)
+	}
+
+	if outage := rows[1]; !outage.hasFaults || outage.hasRate() || outage.isFinal {
+		t.Errorf("a step of length 0 with a fault has the row %+v", outage)
+	}
+	if final := rows[2]; final.hasFaults || !final.isFinal {
+		t.Errorf("the final check has the row %+v", final)
+	}
+}
