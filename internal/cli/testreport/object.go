@@ -33,7 +33,8 @@ type testObject struct {
 type testStatus struct {
 	v1alpha1.PosTestStatus `json:",inline"`
 
-	Results []experiment.Row `json:"results,omitempty"`
+	Results     []experiment.Row        `json:"results,omitempty"`
+	Differences []experiment.Difference `json:"differences,omitempty"`
 }
 
 // testList is a PosTestList.
@@ -71,5 +72,10 @@ func (r *Run) object() *testObject {
 	if r.Command != nil {
 		metav1.SetMetaDataAnnotation(&t.ObjectMeta, annotationPrefix+"command-output", r.Command.Output)
 	}
-	return &testObject{TypeMeta: t.TypeMeta, ObjectMeta: t.ObjectMeta, Spec: t.Spec, Status: testStatus{t.Status, r.Results}}
+
+	status := testStatus{PosTestStatus: t.Status, Results: r.Results}
+	if r.Experiment != nil {
+		status.Differences = r.Experiment.Differences()
+	}
+	return &testObject{TypeMeta: t.TypeMeta, ObjectMeta: t.ObjectMeta, Spec: t.Spec, Status: status}
 }

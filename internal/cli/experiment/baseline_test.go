@@ -1,0 +1,148 @@
+package experiment
+
+import (
+	"math"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/posnet/posnet/internal/testkits/suitetest"
+)
+
+// paired returns an experiment with a baseline and one other value, and a run for each row.
+func paired(baseline, other []Row) *Experiment {
+	e := grid(Factor{"x", []string{"old", "new"}})
+	e.HasBaseline = true
+
+	for i, rows := range [][]Row{baseline, other} {
+		e.Combinations[i].Runs = nil
+		for number, row := range rows {
+			run := passedRun(row)
+			run.Number = 1 + number
+			e.Combinations[i].Runs = append(e.Combinations[i].Runs, run)
+		}
+	}
+	return e
+}
+
+func withMeasure(values ...float64) (rows []Row) {
+	for _, value := range values {
+		rows = append(rows, Row{Step: "a", isMeasured: true, measureNames: []string{"own"}, Measures: map[string]float64{"own": value}})
+	}
+	return rows
+}
+
+func times(count int, row Row) []Row { return slices.Repeat([]Row{row}, count) }
+
+func TestBaselineComparesPairs(t *testing.T) {
+	slow := func(seconds float64, isLowerBound bool) Row {
+		return measured("a", 0, &Load{P50Seconds: seconds, P50IsLowerBound: isLowerBound})
+	}
+	lasting := func(seconds float64, blocks int64, perSecond float64) Row {
+		return Row{Step: "a", Seconds: seconds, Blocks: blocks, Load: &Load{PerSecond: &perSecond}, isMeasured: true}
+	}
+	failing := Row{Step: "a", isMeasured: true, measureNames: []string{"own"}}
+
+	for name, tt := range map[string]struct {
+		baseline, other []Row
+		want            string // from MEASURE on
+	}{
+		"the seeds differ more than the values": {
+			withMeasure(100, 900, 300, 700, 500, 200), withMeasure(110, 911, 309, 712, 508, 210), "own | 400 | +10 * | +8 to +12 | 6",
+		},
+		"five pairs":       {withMeasure(1, 2, 3, 4, 5), withMeasure(11, 12, 13, 14, 15), "own | 3 | +10 | inconclusive | 5"},
+		"one pair is even": {withMeasure(5, 5, 5, 5, 5, 5), withMeasure(1, 1, 1, 1, 1, 5), "own | 5 | -4 | -4 to 0 | 6"},
+		"an outlier among nine": {
+			withMeasure(5, 5, 5, 5, 5, 5, 5, 5, 5), withMeasure(1, 2, 1, 1, 90, 1, 1, 1, 0), "own | 5 | -4 * | -4 to -3 | 9",
+		},
+		"an error":        {withMeasure(1, 1, 1), append(withMeasure(2, 2), failing), "own | 1 | +1 | inconclusive | 2 of 3"},
+		"an interruption": {withMeasure(1, 1), withMeasure(2, 2, 9), "own | 1 | +1 | inconclusive | 2"},
+
+		"one step of the latency": {times(6, slow(1, false)), times(6, slow(1.02, false)), "P50 MS | 1000 | +20 | +20 to +20 | 6"},
+		"two steps":               {times(6, slow(1, false)), times(6, slow(1.0404, false)), "P50 MS | 1000 | +40 * | +40 to +40 | 6"},
+		"lower bounds":            {times(6, slow(1, false)), times(6, slow(9, true)), "P50 MS | - | - | inconclusive | 0 of 6"},
+
+		"one block":         {times(6, lasting(20, 10, 50)), times(6, lasting(20, 11, 55)), "BLOCKS | 10 | +1 | +1 to +1 | 6"},
+		"and its transfers": {times(6, lasting(20, 10, 50)), times(6, lasting(20, 11, 54)), "PER SECOND | 50.0 | +4.0 | +4.0 to +4.0 | 6"},
+		"two blocks":        {times(6, lasting(20, 10, 50)), times(6, lasting(20.1, 12, 60)), "BLOCKS | 10 | +2 * | +2 to +2 | 6"},
+		"a longer step":     {times(6, lasting(20, 10, 50)), times(6, lasting(40, 20, 70)), "BLOCKS | - | - | inconclusive | 0 of 6"},
+		"has a rate":        {times(6, lasting(20, 10, 50)), times(6, lasting(40, 20, 70)), "PER SECOND | 50.0 | +20.0 * | +20.0 to +20.0 | 6"},
+	} {
+		if got := cellsOf(paired(tt.baseline, tt.other).Baseline()); !slices.Contains(got, "new | a | "+tt.want) {
+			t.Errorf("%s: got\n%s\nwant %s", name, strings.Join(got, "\n"), tt.want)
+		}
+	}
+}
+
+func TestBaselineHasEqualValuesOfTheOtherFactors(t *testing.T) {
+	e := grid(numbered("a", 3), numbered("b", 2))
+	for i := range e.Combinations {
+		e.Combinations[i].Runs[0].Rows[0].Blocks = int64(1 + i*i)
+	}
+	if got := cellsOf(e.Baseline()); len(got) > 0 {
+		t.Errorf("without a baseline, got %q", got)
+	}
+
+	e.HasBaseline = true
+	want := []string{
+		"1 | 0 | a | BLOCKS | 1 | +4 | inconclusive | 1", "1 | 1 | a | BLOCKS | 2 | +8 | inconclusive | 1",
+		"2 | 0 | a | BLOCKS | 1 | +16 | inconclusive | 1", "2 | 1 | a | BLOCKS | 2 | +24 | inconclusive | 1",
+	}
+	if got := cellsOf(e.Baseline()); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+// Without an effect, the marks must be as rare as the legend says. With one, the interval must contain it equally often.
+func TestErrorRateOfTheBaseline(t *testing.T) {
+	const trials = 1000
+	seed := suitetest.Seed(t)
+	random := rand.New(rand.NewPCG(seed, 0))
+
+	for name, noise := range map[string]func() float64{"normal": random.NormFloat64, "skewed": random.ExpFloat64} {
+		for _, count := range []int{6, 10, 20} {
+			var marks, misses, expected float64
+			for range trials {
+				var baseline, same, shifted []float64
+				for range count {
+					luck := 100 * noise() // of the seed
+					baseline = append(baseline, luck+noise())
+					same = append(same, luck+noise())
+					shifted = append(shifted, luck+noise()+3)
+				}
+
+				null := paired(withMeasure(baseline...), withMeasure(same...)).Differences()[0]
+				expected += null.errorRate
+				if null.IsMarked {
+					marks++
+				}
+				if found := paired(withMeasure(baseline...), withMeasure(shifted...)).Differences()[0].Interval; found[0] > 3 || found[1] < 3 {
+					misses++
+				}
+			}
+
+			tolerance := 5 * math.Sqrt(expected) // standard deviations of a count
+			isCalibrated := math.Abs(marks-expected) <= tolerance && math.Abs(misses-expected) <= tolerance
+			if !isCalibrated || expected > maxErrorRate*trials {
+				t.Errorf("seed %d, %d pairs with %s noise: %v marks and %v misses in %d trials, want %.0f",
+					seed, count, name, marks, misses, trials, expected)
+			}
+		}
+	}
+}
+
+// The ranks are those of the published tables of the sign test.
+func TestIntervalOfAMedian(t *testing.T) {
+	for count, wantRank := range map[int]int{5: 0, 6: 1, 8: 1, 9: 2, 12: 3, 20: 6, 100: 40, 10_000: 4902} {
+		values := make([]float64, count)
+		for i := range values {
+			values[i] = float64(1 + i)
+		}
+
+		found, ok := medianInterval(values)
+		if ok != (wantRank > 0) || (ok && (found.low != float64(wantRank) || found.high != float64(count+1-wantRank))) {
+			t.Errorf("of %d values, got %+v, want the rank %d", count, found, wantRank)
+		}
+	}
+}
