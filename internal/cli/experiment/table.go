@@ -36,7 +36,7 @@ type Failure struct{ Text, Replay string }
 
 // Tables returns those that have lines.
 func (e *Experiment) Tables() []Table {
-	all := []Table{e.Table(), e.Wins(), e.Baseline()}
+	all := []Table{e.Table(), e.Wins(), e.Baseline(), e.SustainedRates()}
 
 	return slices.DeleteFunc(all, func(t Table) bool { return len(t.Lines) == 0 })
 }

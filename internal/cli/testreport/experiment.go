@@ -98,6 +98,7 @@ type tableView struct {
 func newExperimentView(e *experiment.Experiment) *experimentView {
 	v := &experimentView{}
 	v.Panels, v.OmittedPanels = e.Panels()
+	v.Panels = append(e.SaturationPanels(), v.Panels...)
 
 	for _, t := range e.Tables() {
 		shown := min(len(t.Lines), maxTableLines)

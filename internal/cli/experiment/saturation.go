@@ -1,0 +1,171 @@
+package experiment
+
+// If the rate of the load varies with real nodes, an experiment shows where the network saturates. Below that point, it commits
+// what is offered, and the latency stays flat. Above it, the committed rate stops growing, and the latency rises with the backlog.
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+)
+
+// RateFactor is the name of the factor for the rate of the load.
+const RateFactor = "load.rate"
+
+// sustainedPercent of the offered transfers must be committed in a step, less those of one block, which may be under way.
+const sustainedPercent = 95
+
+// ramp is the combinations that differ only in the rate, from the lowest to the highest.
+type ramp struct {
+	others       Levels // of the other factors
+	combinations []*Combination
+	rates        []int
+}
+
+// ramps returns the other factors, and a ramp for each combination of their values. There is none without real nodes.
+func (e *Experiment) ramps() (others []Factor, all []ramp) {
+	position := slices.IndexFunc(e.Factors, func(f Factor) bool { return f.Name == RateFactor })
+	if position < 0 || !e.HasRealNodes {
+		return nil, nil
+	}
+	others = slices.Delete(slices.Clone(e.Factors), position, position+1)
+
+	var byRate []*Combination
+	for i := range e.Combinations {
+		byRate = append(byRate, &e.Combinations[i])
+	}
+	rateOf := func(c *Combination) int {
+		rate, _ := strconv.Atoi(c.Levels[position]) // the command has checked it
+		return rate
+	}
+	slices.SortStableFunc(byRate, func(a, b *Combination) int { return cmp.Compare(rateOf(a), rateOf(b)) })
+
+	for _, levels := range Combine(others) {
+		r := ramp{others: levels}
+		for _, c := range byRate {
+			if slices.Equal(slices.Delete(slices.Clone(c.Levels), position, position+1), levels) {
+				r.combinations = append(r.combinations, c)
+				r.rates = append(r.rates, rateOf(c))
+			}
+		}
+		all = append(all, r)
+	}
+
+	return others, all
+}
+
+// calmSteps returns the positions of the steps that have no faults in any combination.
+func (e *Experiment) calmSteps() (steps []int) {
+	for step, row := range e.steps() {
+		hasFaults := func(c Combination) bool {
+			return slices.ContainsFunc(c.rowsOf(step), func(r Row) bool { return r.hasFaults })
+		}
+		if !row.isFinal && !slices.ContainsFunc(e.Combinations, hasFaults) {
+			steps = append(steps, step)
+		}
+	}
+
+	return steps
+}
+
+// isSustained reports whether the blocks of a step had the transfers that a rate offers in its time.
+func isSustained(r Row, rate int) bool {
+	committed := r.committedInStep()
+	offered := float64(rate) * r.Seconds
+
+	return committed > 0 && committed+r.transfersPerBlock() >= offered*sustainedPercent/100
+}
+
+// highestSustained returns a text such as "200" or "at least 400". A rate counts only if all lower ones are sustained, too.
+func (r ramp) highestSustained(step int) string {
+	highest := noValue
+	for i, c := range r.combinations {
+		rows := slices.DeleteFunc(c.rowsOf(step), func(row Row) bool { return !row.hasRate() })
+		rate := r.rates[i]
+
+		hasMissed := slices.ContainsFunc(rows, func(row Row) bool { return !isSustained(row, rate) })
+		isUnknown := len(rows) == 0 || len(rows) < len(c.Runs)
+		switch {
+		case hasMissed && i == 0:
+			return fmt.Sprint("below ", rate)
+		case hasMissed:
+			return strconv.Itoa(r.rates[i-1])
+		case isUnknown:
+			return highest
+		}
+
+		highest = fmt.Sprint("at least ", rate)
+	}
+
+	return highest
+}
+
+// SustainedRates names the highest sustained rate of each step without faults. It has no lines unless that rate varies.
+func (e *Experiment) SustainedRates() Table {
+	others, ramps := e.ramps()
+	t := Table{Title: "Highest sustained rate", Header: header(others, "SUSTAINED PER SECOND")}
+
+	steps, calm := e.steps(), e.calmSteps()
+	for _, r := range ramps {
+		for _, step := range calm {
+			t.Lines = append(t.Lines, Line{Cells: slices.Concat(r.others, []string{steps[step].Step, r.highestSustained(step)})})
+		}
+	}
+
+	const format = "A rate is sustained if each run commits %d %% of it, less one block, and so do all lower rates."
+	t.Legend = []string{fmt.Sprintf(format, sustainedPercent)}
+	return t
+}
+
+// SaturationPanels draws the latency against the committed rate, for each step without faults.
+func (e *Experiment) SaturationPanels() (panels []Panel) {
+	others, ramps := e.ramps()
+
+	steps := e.steps()
+	for _, step := range e.calmSteps() {
+		for lines := range slices.Chunk(ramps, len(colors)) {
+			p := Panel{Title: steps[step].Step + ", latency against the committed rate"}
+			for i, r := range lines {
+				label := "highest sustained rate: " + r.highestSustained(step)
+				if len(others) > 0 {
+					label = Describe(others, r.others) + ", " + label
+				}
+				p.Lines = append(p.Lines, Key{Color: colors[i], Label: label})
+			}
+
+			for _, m := range []measure{p50, p99} {
+				p.Charts = append(p.Charts, Chart{m.title, drawSaturation(lines, m, step)})
+			}
+			panels = append(panels, p)
+		}
+	}
+
+	return panels[:min(len(panels), maxPanels)]
+}
+
+func drawSaturation(lines []ramp, m measure, step int) []byte {
+	marks := make([][]mark, len(lines))
+	highestRate := 1.0
+	for i, r := range lines {
+		for _, c := range r.combinations {
+			committed, hasRate := c.spreadOf(perSecond, step)
+			if latency, hasLatency := c.spreadOf(m, step); hasRate && hasLatency {
+				marks[i] = append(marks[i], mark{committed.center, latency})
+				highestRate = max(highestRate, committed.center)
+			}
+		}
+	}
+
+	c := newChart()
+	c.XMax = margin * highestRate
+	c.YMin, c.YMax = verticalRange(slices.Concat(marks...), m.decimals)
+	c.Title(m.title)
+	c.Grid()
+	c.Axis(perSecond.title)
+
+	for i := range lines {
+		drawSeries(c, colors[i], marks[i])
+	}
+	return c.Bytes()
+}
