@@ -129,11 +129,12 @@ func (t *Test) accounts(s *step) (accounts map[string]types.Account) {
 	return accounts
 }
 
+func readsPools(list []*expression.Expression) bool {
+	return slices.ContainsFunc(list, func(e *expression.Expression) bool { return uses(e, poolVariables...) })
+}
+
 func (t *Test) ledgerOrders(s *step, seen *v1alpha1.TestedNetwork) LedgerOrders {
-	o := LedgerOrders{Accounts: t.accounts(s)}
-	o.Staking = slices.ContainsFunc(t.readers(s), func(e *expression.Expression) bool {
-		return uses(e, poolVariables...)
-	})
+	o := LedgerOrders{Accounts: t.accounts(s), Staking: readsPools(t.readers(s))}
 
 	if seen != nil {
 		o.Record = pendingRecord(seen)

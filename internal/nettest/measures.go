@@ -1,11 +1,13 @@
 package nettest
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/basics/expression"
 )
 
@@ -59,12 +61,42 @@ func (v values) evalNumber(e *expression.Expression) string {
 	return text
 }
 
+// hideMeasuredState removes the state that the current step has ordered only for measures. A test waits for a state that
+// is missing, and ends its history at the state's height. That would change when steps start and end.
+func (t *Test) hideMeasuredState(status *v1alpha1.PosTestStatus, l Ledger) Ledger {
+	if len(t.measures) == 0 || len(status.Steps) == 0 {
+		return l
+	}
+
+	current := &t.steps[len(status.Steps)-1]
+	conditions := t.expressions(current)
+	if readsPools(conditions) {
+		return l
+	}
+
+	l.Staking = nil
+	if len(current.accountNames(conditions)) == 0 {
+		l.Accounts, l.StateHeight, l.IsTorn = nil, 0, false
+	}
+	return l
+}
+
 // measurer writes the values of spec.measures into the statuses of steps.
 //
 // It evaluates them at the moment at which a step ends, because the state of the network is not stored. But the load
 // generator can report the step's last blocks later than that. A measure that reads only the step's counts is then
 // evaluated again, so that it agrees with the counts next to it.
 type measurer struct{ variables }
+
+// values returns those of a step, with the state that is hidden from the checks.
+func (m measurer) values(s *v1alpha1.TestStepStatus) values {
+	whole := *m.view
+	whole.Ledger = m.wholeLedger
+	whole.Staking = cmp.Or(whole.Ledger.Staking, whole.Staking)
+	whole.chain().loadRewards(whole.Staking)
+
+	return variables{view: &whole, hasEvents: m.hasEvents}.of(s, true)
+}
 
 // endStep evaluates all measures for the current step, if that is one of the spec and has started.
 func (m measurer) endStep() {
@@ -73,7 +105,7 @@ func (m measurer) endStep() {
 		return
 	}
 
-	values := m.of(s, true)
+	values := m.values(s)
 	for _, one := range m.test.measures {
 		one.record(values)
 	}
@@ -103,7 +135,7 @@ func (m measurer) revise(before map[int]int64) {
 			continue
 		}
 
-		values := m.of(s, true)
+		values := m.values(s)
 		values.known["height"] = s.Height
 		for _, one := range m.test.measures {
 			if one.readsOnlyCounts() {

@@ -143,7 +143,10 @@ func (t *Test) Update(status *v1alpha1.PosTestStatus, o Observation) Orders {
 		return t.Orders(status, o.Network) // no new observation
 	}
 
-	r := &run{view: newView(t.variant(status, o.Network), status, o)}
+	variant, whole := t.variant(status, o.Network), o.Ledger
+	o.Ledger = variant.hideMeasuredState(status, whole)
+	r := &run{view: newView(variant, status, o)}
+	r.wholeLedger = whole
 	if !(history{r.view}).awaitsBlocks() {
 		r.update()
 	}

@@ -18,6 +18,8 @@ type view struct {
 	checklist
 	test *Test
 
+	wholeLedger Ledger // also has the state that only measures read; see Test.hideMeasuredState
+
 	lag      int64  // see nodeTable.measureLag
 	slowest  string // the node with this lag
 	progress string // what the test waits for
