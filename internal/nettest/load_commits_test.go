@@ -93,6 +93,25 @@ func TestCommitsBeforeFaultsAreNotLeftToALaterStep(t *testing.T) {
 	}
 }
 
+// The load starts before the test. The time of its first blocks is no part of the test's duration.
+func TestRateOfTheWholeTestOmitsEarlierBlocks(t *testing.T) {
+	totals := nettest.LoadTotals{Committed: 10, Blocks: []nettest.LoadBlock{{Height: 1, Committed: 10}}}
+	p := newPollFixture(t, "load: {rate: 10}\n"+`always: "true"`+"\nsteps: [{name: a, for: 1m}]")
+	p.change = loadWithTotals(&totals)
+	p.addBlocks(1)
+	p.begin("a")
+
+	p.addBlocks(1)
+	totals.Committed = 30
+	totals.Blocks = append(totals.Blocks, nettest.LoadBlock{Height: 2, Committed: 30})
+	p.poll(pollInterval)
+
+	whole := p.result.Network.Overall
+	if rate, _ := nettest.CommittedPerSecond(whole); rate != 20/whole.Duration.Seconds() {
+		t.Errorf("20 transfers in %v give a rate of %v", whole.Duration.Duration, rate)
+	}
+}
+
 func TestRateOfAStep(t *testing.T) {
 	load := &v1alpha1.TestLoadStatus{Committed: 70, CommittedInStep: new(int64(40))}
 	long := metav1.Duration{Duration: 4 * time.Second}
