@@ -119,6 +119,29 @@ func TestRun(t *testing.T) {
 	}
 }
 
+// Evenly spaced records would lock onto the blocks. At one per second, they would all be due at whole seconds.
+func TestDueTimesAreSpread(t *testing.T) {
+	address, _ := newFakeChain(acceptAll).startNode(t)
+	ctx := testContext(t)
+
+	for range 3 { // a random time can be a whole second, too
+		g, err := loadgen.Start(ctx, loadgen.Options{Nodes: []string{address}, Keys: newKeys(1), Rate: 1})
+		if err != nil {
+			t.Fatal(err)
+		}
+		awaitCommitted(t, g, 1)
+		due := g.NextDue()
+		if _, err := g.Stop(ctx); err != nil {
+			t.Fatal(err)
+		}
+
+		if due%time.Second != 0 {
+			return
+		}
+	}
+	t.Error("in three loads, a later record is due at a whole second after the first")
+}
+
 // Rejected and lost records are sent again until they are committed.
 func TestResend(t *testing.T) {
 	var requests atomic.Int64

@@ -1,0 +1,14 @@
+package loadgen
+
+import "time"
+
+// NextDue returns how long after the start the first node's next record is due. The first one must have been sent.
+func (g *Generator) NextDue() time.Duration {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+
+	begin := g.schedule.stats.begin
+	_, due := g.schedule.Next(0, begin)
+
+	return due.Sub(begin)
+}
