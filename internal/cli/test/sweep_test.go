@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"slices"
+	"strconv"
 	"testing"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -34,6 +35,39 @@ func TestEverySecondRoundIsReversed(t *testing.T) {
 	for i, run := range s.runs {
 		if run.Message != s.variants[i/3].levels[0] || run.Number != 1+i%3 {
 			t.Errorf("at %d is run %d of %s", i, run.Number, run.Message)
+		}
+	}
+}
+
+func TestOnlyASweepWithRealNodesNamesASustainedRate(t *testing.T) {
+	const limit = 200.0 // transfers per second that the network can commit
+
+	for hasRealNodes, want := range map[bool][]string{true: {"a", "200"}, false: nil} {
+		s := &sweep{
+			factors:  []experiment.Factor{{Name: experiment.RateFactor, Values: []string{"100", "200", "400"}}},
+			rounds:   1,
+			progress: testreport.NewProgress(io.Discard, true), hasRealNodes: hasRealNodes,
+			onResult: func() {},
+			runVariant: func(_ context.Context, v variant, _ int, _ *testreport.Progress) (*testreport.Run, experiment.Run) {
+				offered, _ := strconv.ParseFloat(v.levels[0], 64)
+				row := experiment.Row{Step: "a", Seconds: 10, Blocks: 50, Load: &experiment.Load{PerSecond: new(min(offered, limit))}}
+				test := &v1alpha1.PosTest{Status: v1alpha1.PosTestStatus{Verdict: v1alpha1.VerdictPassed}}
+				return &testreport.Run{Test: test}, experiment.Run{Rows: []experiment.Row{row}}
+			},
+		}
+		for _, levels := range experiment.Combine(s.factors) {
+			s.variants = append(s.variants, variant{levels: levels, test: &v1alpha1.PosTest{}, network: &v1alpha1.PosNetwork{}})
+		}
+		if err := s.run(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+
+		var got []string
+		for _, line := range s.results().Experiment.SustainedRates().Lines {
+			got = append(got, line.Cells...)
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("hasRealNodes is %v: got %q, want %q", hasRealNodes, got, want)
 		}
 	}
 }
