@@ -16,11 +16,13 @@ import (
 func TestOrigin(t *testing.T) {
 	address := serve(t, newFakeBackend(), rpc.Options{AllowedHosts: []string{"app.example.org", "chain.example.org"}})
 	files := serve(t, newFakeBackend(), rpc.Options{AllowedHosts: []string{"null"}})
+	unlisted := serve(t, newFakeBackend(), rpc.Options{})
 	for _, test := range []struct {
 		address, host, origin string
 		allowed               bool
 	}{
-		{address, "evil.example:9000", "", true}, // not a browser
+		{unlisted, "evil.example:9000", "", true}, // not a browser
+		{address, "evil.example:9000", "", false},
 		{address, "localhost:9000", "http://localhost:9000", true},
 		{address, "localhost:9000", "http://LOCALHOST:5173", true},
 		{address, "127.0.0.1:9000", "http://127.0.0.1:5173", true},
