@@ -61,6 +61,8 @@ var limitChecks = map[string][]limitCheck{
 	"`PosTest`": {
 		elsewhere, // controllers/internal/speclimits
 		refuses("%d items", manifests(func(n int) []string { return []string{testOfSteps(numbered("{name: s%d, for: 1s},", n))} })),
+		refuses("%d", manifests(func(n int) []string { return []string{testOfMeasures(numbered("m%d: blocks,", n))} })),
+		refuses("%d letters", manifests(func(n int) []string { return []string{testOfMeasures(strings.Repeat("m", n) + ": blocks")} })),
 	},
 	"builder rule": {
 		refuses("%d", func(_ *testing.T, n int) error {
@@ -289,6 +291,10 @@ func serviceOfBytes(n int) string {
 
 func testOfSteps(steps string) string {
 	return "apiVersion: posnet.dev/v1alpha1\nkind: PosTest\nmetadata: {name: t}\nspec: {network: a, steps: [" + steps + "]}"
+}
+
+func testOfMeasures(measures string) string {
+	return "apiVersion: posnet.dev/v1alpha1\nkind: PosTest\nmetadata: {name: t}\nspec: {network: a, measures: {" + measures + "}}"
 }
 
 func listOfItems(name string, n int) string {
