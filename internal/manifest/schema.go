@@ -36,6 +36,7 @@ type schema struct {
 	MaxLength            *int64             `json:"maxLength"`
 	MinItems             *int64             `json:"minItems"`
 	MaxItems             *int64             `json:"maxItems"`
+	MinProperties        *int64             `json:"minProperties"`
 	MaxProperties        *int64             `json:"maxProperties"`
 	IntOrString          bool               `json:"x-kubernetes-int-or-string"`
 	PreserveUnknown      bool               `json:"x-kubernetes-preserve-unknown-fields"`
@@ -183,7 +184,7 @@ func (s *schema) isInRange(value any) bool {
 	case []any:
 		return within(int64(len(value)), s.MinItems, s.MaxItems)
 	case map[string]any:
-		return within(int64(len(value)), nil, s.MaxProperties)
+		return within(int64(len(value)), s.MinProperties, s.MaxProperties)
 	}
 	return true
 }
@@ -210,7 +211,7 @@ func (s *schema) describe() string {
 	case s.Type == "array":
 		return "a list" + describeRange(" of %s to %s", s.MinItems, s.MaxItems, " items")
 	case s.Type == "object":
-		return "an object" + describeRange(" of %s to %s", nil, s.MaxProperties, " fields")
+		return "an object" + describeRange(" of %s to %s", s.MinProperties, s.MaxProperties, " fields")
 	case s.Pattern != nil:
 		return "a string that matches " + s.Pattern.String()
 	}
