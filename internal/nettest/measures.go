@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"maps"
 	"slices"
+	"time"
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
@@ -44,7 +45,8 @@ func (m measure) readsOnlyCounts() bool {
 	return !slices.ContainsFunc(m.expression.Variables(), func(name string) bool { return name != "height" && !isSpanVariable(name) })
 }
 
-// evalNumber returns the text of a number; empty: it has no value. It treats latencies as eval does.
+// evalNumber returns the text of a number; empty: it has no value. It has none if it depends on a latency
+// that is only a lower bound.
 func (v values) evalNumber(e *expression.Expression) string {
 	evaluate := func(v values) string {
 		text, _ := e.EvalNumber(v.known)
@@ -54,8 +56,16 @@ func (v values) evalNumber(e *expression.Expression) string {
 		return evaluate(v)
 	}
 
-	text := evaluate(v.withLatency(v.load.P50.Duration, v.load.P99.Duration))
-	if v.load.Committed == 0 && text != evaluate(v.withLatency(forever, forever)) {
+	longest := func(latency time.Duration, isLowerBound bool) time.Duration {
+		if isLowerBound || v.load.Committed == 0 {
+			return forever
+		}
+		return latency
+	}
+	p50, p99 := v.load.P50.Duration, v.load.P99.Duration
+
+	text := evaluate(v.withLatency(p50, p99))
+	if text != evaluate(v.withLatency(longest(p50, v.load.P50IsLowerBound), longest(p99, v.load.P99IsLowerBound))) {
 		return ""
 	}
 	return text

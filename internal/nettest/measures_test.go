@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/nettest"
@@ -23,6 +24,7 @@ measures:
   integer: 6 / blocks
   infinite: 1.0 / double(blocks)
   pause: double(int(duration('1500ms'))) / 1e9
+  huge: "1e101"
   unknown: "fair ? 1 : 0"
   largest: largestStake
 steps:
@@ -58,6 +60,25 @@ steps: [{name: a, until: "height == 2"}, {name: b, censor: [dave]}]`)
 	p.poll(pollInterval)
 	want := map[string]string{"perBlock": "5", "sum": "12", "top": "2"}
 	if got := p.result.Steps[0].Measures; !maps.Equal(got, want) {
+		t.Errorf("the measures are %v, want %v", got, want)
+	}
+}
+
+func TestMeasureOfALowerBoundHasNoValue(t *testing.T) {
+	var totals nettest.LoadTotals
+	p := newPollFixture(t, `load: {rate: 10}
+measures: {median: int(load.p50), slowest: int(load.p99)}
+steps: [{name: a, until: "height == 2"}]`)
+	p.change = loadWithTotals(&totals)
+	p.begin("a")
+
+	totals = nettest.LoadTotals{Due: 11, Sent: 11, Committed: 10, Blocks: []nettest.LoadBlock{{Height: 1, Committed: 10}}}
+	totals.Latency.Add(time.Millisecond, 10)
+	totals.Waiting.Add(time.Minute, 1)
+	p.addBlocks(2)
+	p.poll(pollInterval)
+
+	if got, want := p.result.Steps[0].Measures, map[string]string{"median": "1000000"}; !maps.Equal(got, want) {
 		t.Errorf("the measures are %v, want %v", got, want)
 	}
 }

@@ -9,6 +9,9 @@ import (
 	"cel.dev/cel-go/common/types"
 )
 
+// maxMagnitude of a result leaves room for sums and differences.
+const maxMagnitude = 1e100
+
 // CompileNumber parses and type-checks an expression whose result is an int, a uint or a double.
 func (l *Language) CompileNumber(text string) (*Expression, error) {
 	if strings.TrimSpace(text) == "" {
@@ -32,7 +35,7 @@ func (l *Language) CompileNumber(text string) (*Expression, error) {
 }
 
 // EvalNumber returns the result of an expression of CompileNumber, as the shortest text that identifies it. There is
-// none after a runtime error, or if the result is NaN or infinite.
+// none after a runtime error, or if the result is NaN or beyond maxMagnitude.
 func (e *Expression) EvalNumber(values map[string]any) (text string, ok bool) {
 	out, _, err := e.program.Eval(values)
 	if err != nil {
@@ -43,7 +46,7 @@ func (e *Expression) EvalNumber(values map[string]any) (text string, ok bool) {
 	switch {
 	case !isDouble:
 		return fmt.Sprint(out.Value()), true
-	case math.IsNaN(number) || math.IsInf(number, 0):
+	case math.IsNaN(number) || math.Abs(number) > maxMagnitude:
 		return "", false
 	case number == 0: // also -0
 		return "0", true
