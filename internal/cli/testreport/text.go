@@ -102,6 +102,8 @@ func settledSteps(s *v1alpha1.PosTestStatus) int {
 func (p *Progress) Finish(r *Run) {
 	s := &r.Test.Status
 	p.Show(s)
+	p.printed = 0 // an experiment continues with its next run
+
 	for _, name := range s.SkippedSteps {
 		p.Print("  skipped %s", name)
 	}

@@ -67,3 +67,18 @@ func TestShortfallIsShownAsBelow(t *testing.T) {
 		}
 	}
 }
+
+// An experiment has one Progress for all its runs.
+func TestProgressPrintsTheStepsOfEachRun(t *testing.T) {
+	var out strings.Builder
+	p := NewProgress(&out, false)
+
+	for _, name := range []string{"first", "second"} {
+		status := v1alpha1.PosTestStatus{Verdict: v1alpha1.VerdictPassed, Steps: []v1alpha1.TestStepStatus{{Name: name}}}
+		p.Finish(&Run{Test: &v1alpha1.PosTest{Status: status}})
+
+		if !strings.Contains(out.String(), name) {
+			t.Errorf("the step %s is missing:\n%s", name, &out)
+		}
+	}
+}
