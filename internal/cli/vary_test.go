@@ -169,6 +169,7 @@ func TestInvalidExperimentRunsNothing(t *testing.T) {
 		"--vary=latency=0 --latency=1ms":                       "--latency",
 		"--vary=latency=0 --simulate=false":                    "--simulate",
 		"--vary=load.rate=5,0":                                 "load.rate=0",
+		"--vary=steps.a.for=1s,2s --step=a.for=3s":             "--step",
 		"--vary=load.rate=5 --rate=5":                          "--rate",
 		"--vary=bilder.when=true":                              "bilder",
 		"--vary=builder.when.x=true":                           `"x"`,
