@@ -4,11 +4,11 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strconv"
 	"time"
 	"unicode/utf8"
 
 	"github.com/posnet/posnet/internal/basics/plot"
+	"github.com/posnet/posnet/internal/manifest"
 )
 
 const (
@@ -39,21 +39,21 @@ func newAxis(f Factor) axis {
 	return categoryAxis(f)
 }
 
-func parseNumber(text string) (float64, error) {
-	n, err := strconv.ParseInt(text, 10, 64)
-	return float64(n), err
+func parseNumber(text string) (float64, bool) {
+	n, isInteger := manifest.ParseInteger(text)
+	return float64(n), isInteger
 }
 
-func parseMilliseconds(text string) (float64, error) {
+func parseMilliseconds(text string) (float64, bool) {
 	d, err := time.ParseDuration(text)
-	return 1000 * d.Seconds(), err
+	return 1000 * d.Seconds(), err == nil
 }
 
 // parseAll returns false unless the values are numbers that span a range.
-func parseAll(values []string, parse func(string) (float64, error)) (numbers []float64, ok bool) {
+func parseAll(values []string, parse func(string) (float64, bool)) (numbers []float64, ok bool) {
 	for _, value := range values {
-		number, err := parse(value)
-		if err != nil {
+		number, isNumber := parse(value)
+		if !isNumber {
 			return nil, false
 		}
 		numbers = append(numbers, number)

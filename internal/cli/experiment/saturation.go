@@ -7,7 +7,9 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strconv"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/manifest"
 )
 
 // RateFactor is the name of the factor for the rate of the load.
@@ -36,7 +38,7 @@ func (e *Experiment) ramps() (others []Factor, all []ramp) {
 		byRate = append(byRate, &e.Combinations[i])
 	}
 	rateOf := func(c *Combination) int {
-		rate, _ := strconv.Atoi(c.Levels[position]) // the command has checked it
+		rate, _ := manifest.ParseInteger(c.Levels[position]) // the command has checked it
 		return rate
 	}
 	slices.SortStableFunc(byRate, func(a, b *Combination) int { return cmp.Compare(rateOf(a), rateOf(b)) })
@@ -77,7 +79,7 @@ func isSustained(r Row, rate int) bool {
 	return committed > 0 && committed+r.transfersPerBlock() >= offered*sustainedPercent/100
 }
 
-// highestSustained returns a text such as "200" or "at least 400". A rate counts only if all lower ones are sustained, too.
+// highestSustained returns a text such as "200, but not 400" or "at least 400". All lower rates are sustained, too.
 func (r ramp) highestSustained(step int) string {
 	highest := noValue
 	for i, c := range r.combinations {
@@ -85,12 +87,14 @@ func (r ramp) highestSustained(step int) string {
 		rate := r.rates[i]
 
 		hasMissed := slices.ContainsFunc(rows, func(row Row) bool { return !isSustained(row, rate) })
-		isUnknown := len(rows) == 0 || len(rows) < len(c.Runs)
+		mayBeCutShort := slices.ContainsFunc(rows, func(row Row) bool { return row.Verdict != v1alpha1.VerdictPassed })
+		isUnknown := len(rows) == 0 || len(rows) < len(c.Runs) || mayBeCutShort
+
 		switch {
 		case hasMissed && i == 0:
 			return fmt.Sprint("below ", rate)
 		case hasMissed:
-			return strconv.Itoa(r.rates[i-1])
+			return fmt.Sprintf("%d, but not %d", r.rates[i-1], rate)
 		case isUnknown:
 			return highest
 		}

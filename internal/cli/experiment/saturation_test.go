@@ -19,24 +19,27 @@ func TestHighestSustainedRate(t *testing.T) {
 	low, middle, high := committing(100), committing(200), committing(400)
 	faulty := committing(100)
 	faulty.Rows[0].hasFaults = true
+	cutShort := committing(400)
+	cutShort.Rows[0].Verdict = failed
 
 	for name, tt := range map[string]struct {
 		at100, at200, at400 runs
 		want                []string
 	}{
 		"all":                     {runs{low}, runs{middle}, runs{high}, []string{"a | at least 400"}},
-		"the network saturates":   {runs{low}, runs{middle}, runs{middle}, []string{"a | 200"}},
-		"95 %, less one block":    {runs{low}, runs{committing(186.5)}, runs{middle}, []string{"a | 200"}},
-		"just less":               {runs{low}, runs{committing(186)}, runs{middle}, []string{"a | 100"}},
-		"one run misses it":       {runs{low, low}, runs{middle, low}, runs{middle}, []string{"a | 100"}},
-		"a lower rate misses":     {runs{low}, runs{low}, runs{high}, []string{"a | 100"}},
+		"the network saturates":   {runs{low}, runs{middle}, runs{middle}, []string{"a | 200, but not 400"}},
+		"95 %, less one block":    {runs{low}, runs{committing(186.5)}, runs{middle}, []string{"a | 200, but not 400"}},
+		"just less":               {runs{low}, runs{committing(186)}, runs{middle}, []string{"a | 100, but not 200"}},
+		"one run misses it":       {runs{low, low}, runs{middle, low}, runs{middle}, []string{"a | 100, but not 200"}},
+		"a lower rate misses":     {runs{low}, runs{low}, runs{high}, []string{"a | 100, but not 200"}},
 		"the chain halts":         {runs{committing(0)}, runs{middle}, runs{high}, []string{"a | below 100"}},
 		"it was interrupted":      {runs{low}, runs{middle}, nil, []string{"a | at least 200"}},
 		"before the lowest rate":  {nil, runs{middle}, runs{high}, []string{"a | -"}},
 		"a run ends at its start": {runs{low}, runs{middle, {Verdict: failed}}, runs{high}, []string{"a | at least 100"}},
+		"a step is cut short":     {runs{low}, runs{middle}, runs{cutShort}, []string{"a | at least 200"}},
 		"the step has faults":     {runs{faulty}, runs{middle}, runs{high}, nil},
 	} {
-		e := grid(Factor{RateFactor, []string{"400", "100", "200"}})
+		e := grid(Factor{RateFactor, []string{"4e2", "100", "2_00"}})
 		e.Combinations[0].Runs, e.Combinations[1].Runs, e.Combinations[2].Runs = tt.at400, tt.at100, tt.at200
 		if got := cellsOf(e.SustainedRates()); len(got) > 0 || len(e.SaturationPanels()) > 0 {
 			t.Errorf("%s: in the simulator, got %q", name, got)
@@ -62,7 +65,8 @@ func TestEachOtherSettingHasItsSustainedRate(t *testing.T) {
 		e.Combinations[i].Runs = []Run{committing(perSecond)}
 	}
 
-	if got, want := cellsOf(e.SustainedRates()), []string{"old | a | at least 200", "new | a | 100"}; !slices.Equal(got, want) {
+	want := []string{"old | a | at least 200", "new | a | 100, but not 200"}
+	if got := cellsOf(e.SustainedRates()); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }

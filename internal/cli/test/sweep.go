@@ -19,7 +19,7 @@ import (
 type variantRunner func(ctx context.Context, v variant, round int, p *testreport.Progress) (*testreport.Run, experiment.Run)
 
 // sweep is the experiment of one test: it orders the runs, and keeps their results. A failure is a result like any
-// other: it stops nothing, and nobody searches for its cause.
+// other: it stops nothing, and starts no search for its cause.
 type sweep struct {
 	factors      []experiment.Factor
 	variants     []variant

@@ -42,7 +42,7 @@ func TestEverySecondRoundIsReversed(t *testing.T) {
 func TestOnlyASweepWithRealNodesNamesASustainedRate(t *testing.T) {
 	const limit = 200.0 // transfers per second that the network can commit
 
-	for hasRealNodes, want := range map[bool][]string{true: {"a", "200"}, false: nil} {
+	for hasRealNodes, want := range map[bool][]string{true: {"a", "200, but not 400"}, false: nil} {
 		s := &sweep{
 			factors:  []experiment.Factor{{Name: experiment.RateFactor, Values: []string{"100", "200", "400"}}},
 			rounds:   1,
@@ -50,7 +50,8 @@ func TestOnlyASweepWithRealNodesNamesASustainedRate(t *testing.T) {
 			onResult: func() {},
 			runVariant: func(_ context.Context, v variant, _ int, _ *testreport.Progress) (*testreport.Run, experiment.Run) {
 				offered, _ := strconv.ParseFloat(v.levels[0], 64)
-				row := experiment.Row{Step: "a", Seconds: 10, Blocks: 50, Load: &experiment.Load{PerSecond: new(min(offered, limit))}}
+				load := &experiment.Load{PerSecond: new(min(offered, limit))}
+				row := experiment.Row{Step: "a", Verdict: v1alpha1.VerdictPassed, Seconds: 10, Blocks: 50, Load: load}
 				test := &v1alpha1.PosTest{Status: v1alpha1.PosTestStatus{Verdict: v1alpha1.VerdictPassed}}
 				return &testreport.Run{Test: test}, experiment.Run{Rows: []experiment.Row{row}}
 			},
