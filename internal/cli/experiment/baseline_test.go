@@ -4,6 +4,7 @@ import (
 	"math"
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -65,7 +66,7 @@ func TestBaselineComparesPairs(t *testing.T) {
 
 		"one block":         {times(6, lasting(20, 10, 50)), times(6, lasting(20, 11, 55)), "BLOCKS | 10 | +1 | +1 to +1 | 6"},
 		"and its transfers": {times(6, lasting(20, 10, 50)), times(6, lasting(20, 11, 54)), "PER SECOND | 50.0 | +4.0 | +4.0 to +4.0 | 6"},
-		"two blocks":        {times(6, lasting(20, 10, 50)), times(6, lasting(20.1, 12, 60)), "BLOCKS | 10 | +2 * | +2 to +2 | 6"},
+		"two blocks":        {times(6, lasting(20, 10, 50)), times(6, lasting(20, 12, 60)), "BLOCKS | 10 | +2 * | +2 to +2 | 6"},
 		"a longer step":     {times(6, lasting(20, 10, 50)), times(6, lasting(40, 20, 70)), "BLOCKS | - | - | inconclusive | 0 of 6"},
 		"has a rate":        {times(6, lasting(20, 10, 50)), times(6, lasting(40, 20, 70)), "PER SECOND | 50.0 | +20.0 * | +20.0 to +20.0 | 6"},
 	} {
@@ -143,6 +144,29 @@ func TestIntervalOfAMedian(t *testing.T) {
 		found, ok := medianInterval(values)
 		if ok != (wantRank > 0) || (ok && (found.low != float64(wantRank) || found.high != float64(count+1-wantRank))) {
 			t.Errorf("of %d values, got %+v, want the rank %d", count, found, wantRank)
+		}
+	}
+}
+
+// A large value elsewhere must not round a small one away, in a cell, a difference or a chart.
+func TestSmallValuesOfAMeasureStayVisible(t *testing.T) {
+	for _, tt := range []struct {
+		baseline, other, want []float64
+	}{
+		{baseline: []float64{0.012, 0.012, 2000}, other: []float64{0.041, 0.041, 2000}, want: []float64{0.012, 0.029}},
+		{baseline: []float64{0.2501}, other: []float64{0.2504}, want: []float64{0.25, 0.0003}},
+		{baseline: []float64{0, 1}, other: []float64{1, 1}, want: []float64{0.5, 0.5}},
+		{baseline: []float64{0}, other: []float64{5e-324}, want: []float64{0, 5e-324}},
+	} {
+		e := paired(withMeasure(tt.baseline...), withMeasure(tt.other...))
+		for i, cell := range e.Differences()[0].cells()[:2] {
+			if got, err := strconv.ParseFloat(cell, 64); err != nil || got != tt.want[i] {
+				t.Errorf("%v against %v: a cell is %q, want %v", tt.other, tt.baseline, cell, tt.want[i])
+			}
+		}
+
+		if panels, _ := e.Panels(); len(chartsOf(panels)) != 1 {
+			t.Errorf("%v against %v: the measure has no chart", tt.other, tt.baseline)
 		}
 	}
 }

@@ -192,10 +192,13 @@ func (d drawing) isEmpty() bool {
 // constant returns the value of a measure as a table shows it, and whether all runs of all combinations have that one.
 func (d drawing) constant(m measure) (text string, isConstant bool) {
 	var texts []string
+	var extremes []float64
 	for _, s := range d.lines {
 		for _, c := range s.combinations {
 			if spread, ok := c.spreadOf(m, d.step); ok && m.hasRange(spread) {
 				return "", false
+			} else if ok {
+				extremes = append(extremes, spread.low, spread.high)
 			}
 			if len(c.rowsOf(d.step)) > 0 {
 				texts = append(texts, c.cell(m, d.step))
@@ -203,8 +206,10 @@ func (d drawing) constant(m measure) (text string, isConstant bool) {
 		}
 	}
 
+	hasHiddenChange := m.isOwn && len(slices.Compact(extremes)) > 1 // in digits that a table does not show
 	texts = slices.Compact(texts)
-	return texts[0], len(texts) == 1
+
+	return texts[0], len(texts) == 1 && !hasHiddenChange
 }
 
 // draw returns the chart of a measure. The values that it should have, if there are any, appear as crosses.

@@ -94,7 +94,7 @@ func loadColumn(name string, value func(*Load) any) column {
 
 func measureColumns(rows []Row) (all []column) {
 	for _, name := range measureNames(rows) {
-		all = append(all, column{"measures." + name, func(r Row) string {
+		all = append(all, column{measurePrefix + name, func(r Row) string {
 			if value, exists := r.Measures[name]; exists {
 				return formatNumber(value)
 			}

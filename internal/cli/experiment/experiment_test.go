@@ -298,7 +298,10 @@ func TestOwnMeasuresAreColumnsAndCharts(t *testing.T) {
 		passedRun(row(0, map[string]float64{"count": 7, "gain": 1})),
 	}
 
-	want := []string{"0 | a | Passed | 0 | 3 | 1200 | - | -12.5 | 0.031", "1 | a | Passed | 0 | 0 | 7 | - | -1.0 (-3.0 to 1.0) | 0.250"}
+	want := []string{
+		"0 | a | Passed | 0 | 3 | 1200 | - | -12.5 | 0.0313",
+		"1 | a | Passed | 0 | 0 | 7 | - | -1 (-3 to 1) | 0.250 in 1 of 2",
+	}
 	if got := cellsOf(e.Table()); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}

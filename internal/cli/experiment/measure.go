@@ -1,9 +1,6 @@
 package experiment
 
 import (
-	"maps"
-	"math"
-	"slices"
 	"strconv"
 
 	"github.com/posnet/posnet/internal/nettest"
@@ -23,10 +20,16 @@ type measure struct {
 	decimals      int
 	isShare       bool
 	isCount       bool // it grows with the length of a step
+	isOwn         bool // it is an entry of spec.measures
 	of            func(*Combination, Row) (sample, bool)
 }
 
-func (m measure) format(value float64) string { return strconv.FormatFloat(value, 'f', m.decimals, 64) }
+func (m measure) format(value float64) string {
+	if m.isOwn {
+		return formatSignificant(value)
+	}
+	return strconv.FormatFloat(value, 'f', m.decimals, 64)
+}
 
 // hasRange reports whether the runs differ in the digits that are shown.
 func (m measure) hasRange(s spread) bool { return m.format(s.low) != m.format(s.high) }
@@ -81,51 +84,6 @@ func ofLoad(of func(Row) (sample, bool)) func(*Combination, Row) (sample, bool) 
 	}
 }
 
-// significantDigits are shown of the largest value of a user's measure.
-const significantDigits = 3
-
-// ownMeasure returns an entry of spec.measures, with the decimals that suit its values.
-func ownMeasure(name string, rows []Row) measure {
-	m := measure{header: name, title: name, of: func(_ *Combination, r Row) (sample, bool) {
-		value, exists := r.Measures[name]
-		return sample{value: value}, exists
-	}}
-
-	var largest float64
-	hasFraction := false
-	for _, r := range rows {
-		value := r.Measures[name]
-		largest = max(largest, math.Abs(value))
-		hasFraction = hasFraction || value != math.Trunc(value)
-	}
-
-	if hasFraction {
-		integerDigits := 1 + int(math.Floor(math.Log10(largest)))
-		m.decimals = max(0, significantDigits-integerDigits)
-	}
-	return m
-}
-
-// measureNames returns the names in spec.measures of all tests of some rows.
-func measureNames(rows []Row) []string {
-	names := map[string]bool{}
-	for _, r := range rows {
-		for _, name := range r.measureNames {
-			names[name] = true
-		}
-	}
-
-	return slices.Sorted(maps.Keys(names))
-}
-
-// lengthTolerance is the fraction by which the lengths of a step may differ and still count as equal. With real nodes, a step
-// ends at the first poll after its time.
-const lengthTolerance = 0.01
-
-func haveEqualLengths(a, b Row) bool {
-	return math.Abs(a.Seconds-b.Seconds) <= lengthTolerance*max(a.Seconds, b.Seconds)
-}
-
 // measures has the length of the steps if that varies, because counts then cover different times. It has the measures of
 // the load if there is one.
 func (e *Experiment) measures() []measure {
@@ -143,7 +101,7 @@ func (e *Experiment) measures() []measure {
 
 				rows = append(rows, row)
 				if first, isKnown := firstOfStep[step]; row.isMeasured && isKnown {
-					lengthVaries = lengthVaries || !haveEqualLengths(first, row)
+					lengthVaries = lengthVaries || first.Seconds != row.Seconds
 				} else if row.isMeasured {
 					firstOfStep[step] = row
 				}

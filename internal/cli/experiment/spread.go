@@ -7,6 +7,7 @@ import "slices"
 type spread struct {
 	center, low, high float64
 	isLowerBound      bool
+	count             int // of the runs that have a value
 }
 
 // spreadOf returns false if no run has measured the step.
@@ -22,14 +23,14 @@ func (c *Combination) spreadOf(m measure, step int) (s spread, ok bool) {
 		}
 	}
 
-	count := len(values)
-	if count == 0 {
+	s.count = len(values)
+	if s.count == 0 {
 		return spread{}, false
 	}
 
 	slices.Sort(values)
 	s.low = values[0]
-	s.high = values[count-1]
+	s.high = values[s.count-1]
 	s.center = median(values)
 	if m.isShare {
 		s.center = weightedSum / total

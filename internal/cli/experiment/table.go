@@ -143,11 +143,17 @@ func (c *Combination) cell(m measure, step int) string {
 
 	switch {
 	case !m.hasRange(s):
-		return text
 	case s.low < 0: // a hyphen would look like a minus sign
-		return fmt.Sprintf("%s (%s to %s)", text, m.format(s.low), m.format(s.high))
+		text += fmt.Sprintf(" (%s to %s)", m.format(s.low), m.format(s.high))
+	default:
+		text += fmt.Sprintf(" (%s-%s)", m.format(s.low), m.format(s.high))
 	}
-	return fmt.Sprintf("%s (%s-%s)", text, m.format(s.low), m.format(s.high))
+
+	// The runs without a value can be the extreme ones, as after a division by zero.
+	if runs := len(c.rowsOf(step)); m.isOwn && s.count < runs {
+		text += fmt.Sprintf(" in %d of %d", s.count, runs)
+	}
+	return text
 }
 
 func (c *Combination) failure() *Failure {
