@@ -158,3 +158,29 @@ func TestInvalidValidatorSets(t *testing.T) {
 		t.Errorf("%d validators: %v", MaxValidators, err)
 	}
 }
+
+func TestFindAgreesWithAMap(t *testing.T) {
+	var all []Validator
+	for i := range 2 * MaxValidators { // so many keys also share their first bytes
+		all = append(all, validator(i, 1))
+	}
+
+	rapid.Check(t, func(t *rapid.T) {
+		size := rapid.IntRange(1, MaxValidators).Draw(t, "size")
+		set, err := NewValidatorSet(rapid.Permutation(all).Draw(t, "order")[:size])
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		plain := map[PublicKey]int{}
+		for i, v := range set.List() {
+			plain[v.Key] = i
+		}
+		for _, v := range all {
+			want, isMember := plain[v.Key]
+			if got, ok := set.Find(v.Key); got != want || ok != isMember {
+				t.Fatalf("%s has the index %d (%v), want %d (%v)", v.Name, got, ok, want, isMember)
+			}
+		}
+	})
+}
