@@ -81,6 +81,7 @@ func (s *resetScenario) replaceChain() {
 		if w.isTrue(v1alpha1.ConditionStalled) && strings.Contains(w.message(v1alpha1.ConditionStalled), "reset has not deleted") {
 			w.log("refused reset")
 			w.user.correctImages()
+			w.user.liftPolicy()
 		}
 		if w.now > deadline {
 			w.violate(11, "the reset does not end: %+v", w.status.Reset)
