@@ -134,6 +134,40 @@ func TestArchivesThatMayLeaveTogetherAreNoCopies(t *testing.T) {
 	}
 }
 
+// Only the validator a and the full node e have the blocks 4001 to 4499, and e is removed because a has them.
+func TestRemovedNodeIsNoCopy(t *testing.T) {
+	for name, change := range map[string]func(*loop){
+		"by default":          func(l *loop) { l.ReplacesOnDrain = false },
+		"with replaceOnDrain": noChange,
+	} {
+		for _, isRemoved := range []bool{false, true} {
+			l := movingLoop(20, 3, 3, 3, 0, 3, 3, 3, 3) // a cannot move, and the budget can spare several pods
+			l.beginOthersAt(4500, &message.Backfill{})
+			l.node("e").OldestBlock = 4001
+			l.node("e").IsLeaving = isRemoved
+			change(l)
+
+			a := l.step()
+			isHeld := slices.Contains(a.Budget.LastCopies, "a") || (a.Budget.HoldsUnready && len(a.Budget.Drained) == 0)
+			if isHeld != isRemoved || slices.Contains(a.Remove, "e") != isRemoved {
+				t.Errorf("%s: it removes %v, and the budget is %+v", name, a.Remove, a.Budget)
+			}
+		}
+	}
+}
+
+// A budget would not keep their blocks, and a policy that refuses it would hold up the removal.
+func TestRemovedNodesAreNotHeld(t *testing.T) {
+	l := leavingLoop(&message.Backfill{Obstacle: "why"})
+	if a := l.step(); !slices.Contains(a.Budget.LastCopies, "a") {
+		t.Fatalf("while the removal waits, the budget is %+v", a.Budget)
+	}
+
+	if a := l.stepAfter(time.Minute); len(a.Remove) != 1 || len(a.Budget.LastCopies) > 0 {
+		t.Errorf("it removes %v, and the budget is %+v", a.Remove, a.Budget)
+	}
+}
+
 func TestLastCopyWithoutItsBudgetIsAtRisk(t *testing.T) {
 	for _, isCordoned := range []bool{true, false} {
 		l := defaultLoop(9)

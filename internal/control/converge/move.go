@@ -79,7 +79,7 @@ func (m *moves) add(v Validator, f Forecast, a *Actions) {
 		a.warnOfVolume(v, obstacle{cause: "the network has no disruption budget", remedy: "drain the host only after the node has left it"})
 	}
 
-	lastCopy := s.checkBlocks(v, func(other Validator) bool { return other.CountsForQuorum && !other.IsStopped })
+	lastCopy := s.checkBlocks(v, func(other Validator) bool { return other.CountsForQuorum && !other.IsStopped && !a.removes(other) })
 
 	switch {
 	case s.isHibernating():

@@ -120,6 +120,8 @@ func (a *Actions) WithholdStakeChanges() {
 	a.Move = nil
 }
 
+func (a *Actions) removes(v Validator) bool { return slices.Contains(a.Remove, v.Name) }
+
 func (a *Actions) block(reason, message string) {
 	if message != "" {
 		a.Blockers = append(a.Blockers, conditions.Issue{Reason: reason, Message: message})
@@ -169,6 +171,8 @@ func Step(s State, m *Memory, p Policy) Actions {
 		a.Budget = newBudget(&s, forecast) // with the pods that are removed, which Kubernetes counts until they end
 	}
 
+	// Removals come first. Otherwise two nodes could leave in one step, each because the other has its blocks.
+	a.Remove = m.removals.release(&s, m.records.departed(&s), &a)
 	moves := planMoves(&s, forecast, &a)
 	if a.Budget != nil && !moves.arePending() {
 		planDrains(&s, forecast, &a)
@@ -177,11 +181,8 @@ func Step(s State, m *Memory, p Policy) Actions {
 		a.Budget.holdLastCopy(v)
 	}
 
-	a.Remove = m.removals.release(&s, m.records.departed(&s), &a)
 	a.Recheck = a.Recheck || len(m.records.goneAt) > len(a.Remove) && s.hasQuorum()
-	s.Validators = slices.DeleteFunc(slices.Clone(s.Validators), func(v Validator) bool {
-		return slices.Contains(a.Remove, v.Name)
-	})
+	s.Validators = slices.DeleteFunc(slices.Clone(s.Validators), a.removes)
 	if len(a.Remove) > 0 {
 		forecast = newForecast(&s, &m.records, isIdle)
 	}
