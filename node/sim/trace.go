@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"io"
 
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/types"
@@ -13,16 +14,17 @@ func (n *node) log(event string, detail any) {
 	if n.w.trace == nil {
 		return
 	}
-	if detail != nil {
-		event += " " + describe(detail)
+	if detail == nil {
+		n.w.log(n.name + " " + event)
+	} else {
+		n.w.log(n.name + " " + event + " " + describe(detail))
 	}
-	n.w.log(n.name + " " + event)
 }
 
 // log adds a line with the time and an event of the whole network.
 func (w *Simulation) log(event string) {
 	if w.trace != nil {
-		_, _ = fmt.Fprintf(w.trace, "%v %s\n", w.now, event) // an incomplete trace fails no test: these compare traces
+		_, _ = io.WriteString(w.trace, w.now.String()+" "+event+"\n") // an incomplete trace fails no test: these compare traces
 	}
 }
 
