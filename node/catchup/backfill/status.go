@@ -27,8 +27,13 @@ func (p progress) reaches(height, lowest uint64) bool {
 
 // blockProgress returns the progress of the blocks below a height.
 func (f *Fetcher) blockProgress(earliest uint64) progress {
+	missing := gap{floor: f.Retention.Floor(), earliest: earliest}
+	if missing.isEmpty() {
+		return progress{}
+	}
+
 	connected, unproven := f.Peers.Connected(), f.changes.wanted()
-	remaining, deliversBlocks := f.blocks.offer(gap{floor: f.Retention.Floor(), earliest: earliest}, connected)
+	remaining, deliversBlocks := f.blocks.offer(missing, connected)
 	_, deliversChanges := f.changes.offer(unproven, connected)
 
 	p := progress{remaining: remaining}
