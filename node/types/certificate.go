@@ -69,6 +69,7 @@ func VerifyCertificates(network Hash, certificates []*Certificate) []error {
 	var batch SignatureBatch
 	for _, c := range certificates {
 		message := VoteSignBytes(network, Precommit, c.Height, c.Round, c.Block)
+		batch.Grow(len(c.Signatures))
 		for _, s := range c.Signatures {
 			batch.Add(s.Validator, message, s.Signature)
 		}
