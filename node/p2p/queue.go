@@ -10,7 +10,7 @@ type message struct {
 	payload []byte
 
 	queuedAt  time.Time
-	isDelayed bool // a fault delayed the link when it was queued
+	isDelayed bool // a fault or a distance delayed the link when it was queued
 }
 
 func (m message) size() int { return entryHeaderBytes + len(m.payload) }

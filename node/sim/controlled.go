@@ -88,6 +88,20 @@ func (n *Network) SetLink(a, b int, disconnected bool, delay time.Duration) {
 	}
 }
 
+// SetRegions gives each link the delay of its distance, which is no fault. All nodes know the regions at once.
+func (n *Network) SetRegions(regions config.Regions) {
+	n.w.regions = regions
+
+	for from, sender := range n.w.engineNodes {
+		for to, receiver := range n.w.engineNodes {
+			n.w.net.links[from][to].distance = regions.Delay(sender.Config.Name, receiver.Config.Name)
+		}
+		if p := n.engine(from); p != nil {
+			p.engine.SetRegions(regions)
+		}
+	}
+}
+
 // SetCut determines whether the messages from one node to another are lost, including those in flight. Both nodes
 // still see a connection. It is independent of SetLink.
 func (n *Network) SetCut(from, to int, isCut bool) { n.w.net.links[from][to].isCut = isCut }

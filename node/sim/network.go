@@ -21,6 +21,7 @@ type network struct {
 type link struct {
 	cuts       int           // how many faults cut the link
 	delay      time.Duration // of each message, in addition to Scenario.Delay
+	distance   time.Duration // like delay, but of the regions, and therefore no fault
 	losesAll   bool          // in this direction, without a notice
 	isCut      bool          // like losesAll, but messages in flight are lost, too
 	generation int           // counts changes: a message arrives in the generation in which it was sent
@@ -110,7 +111,7 @@ func (net *network) send(from, to int, message any) {
 
 func (net *network) scheduleDelivery(from, to int, message any) {
 	w, l := net.w, &net.links[from][to]
-	at := w.now + w.Delay.pick(w.rng) + net.extraDelay + l.delay
+	at := w.now + w.Delay.pick(w.rng) + net.extraDelay + l.distance + l.delay
 	if net.reordering == 0 {
 		at = max(at, l.arrival)
 	}

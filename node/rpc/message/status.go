@@ -115,6 +115,15 @@ type Status struct {
 
 	// Quorum is who can vote. It is absent while this node cannot know that, because it catches up or is cut off.
 	Quorum *Quorum `json:"quorum,omitempty"`
+
+	// Regions are those by which the node delays its messages. It is absent if the node's program does not know regions.
+	Regions *Regions `json:"regions,omitempty"`
+}
+
+// Regions says which regions a node applies. It is empty in a network without regions.
+type Regions struct {
+	Own  string `json:"own,omitempty"`  // the region of this node
+	Hash string `json:"hash,omitempty"` // of the regions of all nodes and their round trips; each edit of them changes it
 }
 
 // Revert names the checkpoint to which a network went back.

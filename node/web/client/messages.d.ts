@@ -1165,6 +1165,13 @@ export interface Status {
     /** Outlook is absent if this node cannot tell what a further failure would do, and if the chain is halted. */
     outlook?: string;
   };
+  /** Regions are those by which the node delays its messages. It is absent if the node's program does not know regions. */
+  regions?: {
+    /** the region of this node */
+    own?: string;
+    /** of the regions of all nodes and their round trips; each edit of them changes it */
+    hash?: string;
+  };
 }
 
 /** TestResult is the outcome of one statistical test. */
