@@ -254,6 +254,10 @@ type ValidatorStatus struct {
 	// +optional
 	Address string `json:"address,omitempty"`
 
+	// region of the node, by the spec. The condition Ready says whether all nodes apply it.
+	// +optional
+	Region string `json:"region,omitempty"`
+
 	// host is the machine (a Node of Kubernetes) on which the node runs, or has last run. A local volume stays there.
 	// +optional
 	Host string `json:"host,omitempty"`

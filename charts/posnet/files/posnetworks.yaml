@@ -664,6 +664,47 @@ spec:
                 maximum: 3
                 minimum: 1
                 type: integer
+              regions:
+                description: regions adds at most 32 regions for the validators, or
+                  overrides round trips of the built-in ones. Each pair of regions
+                  with validators needs a round trip. A change restarts no node.
+                items:
+                  description: Region is a place, with its round trips to other places.
+                  properties:
+                    name:
+                      description: name of the region, a DNS label of at most 24 characters.
+                        That of a built-in region overrides some of its round trips.
+                      maxLength: 24
+                      minLength: 1
+                      type: string
+                      x-kubernetes-validations:
+                      - message: 'a region''s name is a DNS label of at most 24 characters:
+                          lower-case letters, digits and ''-'', beginning and ending
+                          with a letter or digit'
+                        rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                    roundTrips:
+                      additionalProperties:
+                        maxLength: 20
+                        type: string
+                        x-kubernetes-validations:
+                        - message: a round trip must be a duration from 0s to 1s,
+                            such as 40ms; a test's fault delay can add more
+                          rule: self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(us|µs|ms|s|m|h))+$')
+                            && duration(self) <= duration('1s')
+                      description: roundTrips are the times to other regions and back,
+                        by their names, from 0s to 1s. Each direction takes half.
+                        Write a pair under one of its two regions. The region's own
+                        name sets the round trip within it, which is 0s by default.
+                      maxProperties: 32
+                      type: object
+                  required:
+                  - name
+                  type: object
+                maxItems: 32
+                type: array
+                x-kubernetes-list-map-keys:
+                - name
+                x-kubernetes-list-type: map
               reset:
                 description: reset deletes the chain that it names, with all volumes
                   and keys, and starts a new one. The same edit may change the fields
@@ -2302,6 +2343,14 @@ spec:
                           characters: lower-case letters, digits and ''-'', beginning
                           and ending with a letter or digit'
                         rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                    region:
+                      description: 'region of the validator and its replicas: us-east,
+                        europe, japan, brazil, australia, south-africa, or one of
+                        spec.regions. A node delays what it sends by half the round
+                        trip to the receiver''s region. Either all validators have
+                        a region, or none. A change does not restart the node.'
+                      maxLength: 24
+                      type: string
                     replicas:
                       description: replicas is the number of validators NAME, NAME-1,
                         NAME-2 and so on, each with its own key and the full stake.
@@ -4305,6 +4354,10 @@ spec:
                     online:
                       description: online is true if the node responds.
                       type: boolean
+                    region:
+                      description: region of the node, by the spec. The condition
+                        Ready says whether all nodes apply it.
+                      type: string
                     stake:
                       description: stake is the stake that the spec asks for.
                       format: int64

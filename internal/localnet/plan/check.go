@@ -16,12 +16,12 @@ import (
 func CheckSpec(source string, spec *v1alpha1.PosNetworkSpec) error {
 	errs := speccheck.ForLaptop(spec)
 
-	return newError(source, append(errs.Rules, errs.Accounts...))
+	return newError(source, append(errs.Settings, errs.Accounts...))
 }
 
 // CheckRules is like CheckSpec for a network that may exist. It leaves the accounts to the topology, which knows the genesis.
 func CheckRules(source string, spec *v1alpha1.PosNetworkSpec) error {
-	return newError(source, speccheck.ForLaptop(spec).Rules)
+	return newError(source, speccheck.ForLaptop(spec).Settings)
 }
 
 func newError(source string, errs field.ErrorList) error {
