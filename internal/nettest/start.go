@@ -72,6 +72,9 @@ func (s start) await() outcome {
 	if o := processWatch(s).observeEarlyCrashes(); o.verdict != "" {
 		return o
 	}
+	if ignored := s.findIgnoredRegions(); ignored != "" && !isChanging(s.Network) { // a rollout may replace these nodes
+		return outcome{verdict: v1alpha1.VerdictError, message: ignored}
+	}
 
 	s.progress = s.findIssue()
 	if s.isReplaying() {
@@ -146,6 +149,11 @@ func (s start) findMistake() error {
 		}
 	}
 	return nil
+}
+
+// isChanging reports whether a network does not match its spec yet.
+func isChanging(n *v1alpha1.PosNetwork) bool {
+	return n.Status.ObservedGeneration < n.Generation || meta.IsStatusConditionTrue(n.Status.Conditions, v1alpha1.ConditionProgressing)
 }
 
 // stalledTimeout is how long a network must be damaged before no test waits for it. A restore of its Secrets takes

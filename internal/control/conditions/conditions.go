@@ -46,6 +46,7 @@ func conditionUnknown(reason, format string, args ...any) metav1.Condition {
 func ready(e *evaluation) metav1.Condition {
 	unhealthy := degraded(e)
 	staking := e.findStakingIssue()
+	ignoredRegions := e.findIgnoredRegions()
 	switch {
 	case e.InvalidSpec != nil:
 		return conditionFalse(e.InvalidSpec.Reason, "%s", e.InvalidSpec.Message)
@@ -53,6 +54,8 @@ func ready(e *evaluation) metav1.Condition {
 		return conditionFalse("Diverged", "%s", e.forkMessage)
 	case len(e.Blockers) > 0:
 		return conditionFalse(e.Blockers[0].Reason, "%s", joinMessages(e.Blockers))
+	case ignoredRegions != nil:
+		return conditionFalse(ignoredRegions.Reason, "%s", ignoredRegions.Message)
 	case e.isQuorumUnknown():
 		return conditionFalse(ReasonUnreachable, "%s", e.unknownQuorumMessage())
 	case e.progress != "" && e.Paused:
@@ -157,6 +160,10 @@ func stalled(e *evaluation) metav1.Condition {
 func (e *evaluation) lastingDamage() (damage []Issue) {
 	if e.forkMessage != "" {
 		damage = append(damage, Issue{Reason: v1alpha1.ConditionDiverged, Message: e.forkMessage})
+	}
+
+	if ignored := e.findIgnoredRegions(); ignored != nil {
+		damage = append(damage, *ignored)
 	}
 
 	return slices.Concat(damage, lasting(e.Issues, false), e.lastingPenalties())

@@ -19,7 +19,7 @@ type evaluation struct {
 	*facts
 
 	startingNodes    []string // that a change has started, and that are not up yet
-	progress         string   // Observation.Progress, completed by what staking and starting nodes wait for
+	progress         string   // Observation.Progress, completed by what staking, starting nodes and regions wait for
 	staysHalted      bool     // the quorum was lost, and the nodes that respond may know only earlier stakes
 	stallMessage     string   // why no block is committed; empty: blocks are
 	forkMessage      string   // which validators have different blocks, and what to do; empty: none
@@ -31,10 +31,13 @@ func evaluate(o Observation, previous v1alpha1.PosNetworkStatus) *evaluation {
 	starting := f.findStartingNodes(previous.ValidatorStatuses)
 	acknowledgedFork, fork := findForks(o)
 
+	// The control loop has the most specific message.
+	progress := cmp.Or(f.progressWithStaking(), describeStarts(starting), f.describeRegionChange())
+
 	return &evaluation{
 		facts:            f,
 		startingNodes:    starting,
-		progress:         cmp.Or(f.progressWithStaking(), describeStarts(starting)), // the control loop has the more specific message
+		progress:         progress,
 		staysHalted:      f.hadLostQuorum && !f.replacesHead(previous.Height),
 		stallMessage:     cmp.Or(f.findHalt(), f.findIsolation(), f.findStall()),
 		forkMessage:      fork,

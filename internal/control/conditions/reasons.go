@@ -45,6 +45,10 @@ const (
 	ReasonKeysMismatch   = "KeysMismatch" // the Secret has other keys than the validator signs with
 	ReasonChainLost      = "ChainLost"    // the nodes have begun the chain again with empty volumes
 
+	// ReasonRegionsIgnored means that the program of a node does not know regions. The chain is healthy, so Degraded is
+	// false. Ready is false, and Stalled is true unless a change is in progress.
+	ReasonRegionsIgnored = "RegionsIgnored"
+
 	// Degraded is true.
 	ReasonVolumeAtRisk           = "VolumeAtRisk"  // nothing holds up a drain of its host
 	ReasonWrongIdentity          = "WrongIdentity" // another node responds at the address of a pod
