@@ -25,7 +25,7 @@ type Options struct {
 	Network *v1alpha1.PosNetwork // with defaults
 	Test    *v1alpha1.PosTest    // with defaults; its status is the result
 	Seed    uint64
-	// Timing replaces the one that the seed chooses; nil: it stays.
+	// Timing replaces the one that the seed chooses; nil: it stays. See EffectiveTiming.
 	Timing *sim.Timing
 	// PollInterval is the virtual time between two observations; 0: it is random, and longer while the network is idle.
 	PollInterval time.Duration

@@ -11,12 +11,10 @@ import (
 	"time"
 
 	"golang.org/x/sync/errgroup"
-	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/testreport"
 	"github.com/posnet/posnet/internal/simnet"
-	"github.com/posnet/posnet/node/sim"
 )
 
 const (
@@ -42,7 +40,7 @@ func Explain(ctx context.Context, o simnet.Options, onAttempt func(change string
 		return Explanation{}, errTooLarge
 	}
 
-	o.Timing = ptr.To(ptr.Deref(o.Timing, sim.TimingOf(o.Seed)))
+	o.Timing = new(o.EffectiveTiming())
 	s := &search{Explanation: Explanation{step: violated.Step}, failed: o, violated: violated, onAttempt: onAttempt}
 
 	ctx, cancel := context.WithCancel(ctx)

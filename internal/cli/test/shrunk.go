@@ -57,7 +57,7 @@ func (f *testFlags) writeShrunk(ctx context.Context, c testCase, seed uint64, r 
 }
 
 func (f *testFlags) failedSimulation(c testCase, r *testreport.Run, seed uint64) simnet.Options {
-	return simnet.Options{Network: c.network, Snapshot: c.snapshot, Test: r.Test, Seed: seed, Timing: new(f.timing(seed))}
+	return simnet.Options{Network: c.network, Snapshot: c.snapshot, Test: r.Test, Seed: seed, Timing: new(f.timing(c, seed))}
 }
 
 // dependencies returns the objects that the test needs to run from a file of its own.
