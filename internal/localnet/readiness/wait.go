@@ -161,6 +161,8 @@ func (w *Wait) checkNodes(nodes []watch.Node, s *nodemonitor.Snapshot) error {
 		case !w.awaits(nodes[i]):
 		case status.Disk.Bound > 0 && status.Disk.Bound != nodes[i].StorageSize:
 			return fmt.Errorf("%s has not read its new storage.size yet", node.Name)
+		case status.Regions != nil && status.Regions.Hash != nodes[i].RegionsHash:
+			return fmt.Errorf("%s has not read the current regions yet", node.Name)
 		case !canCatchUp || separated[node.Name] || isAtBound(node):
 		case isStranded(s, node): // see strandedError
 		case w.acceptsLostData && !status.Voting && status.Height >= w.height && peers+1 < len(nodes):

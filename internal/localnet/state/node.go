@@ -7,6 +7,8 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/cockroachdb/pebble/v2/vfs"
+
 	"github.com/posnet/posnet/internal/basics/atomicfile"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/config"
@@ -58,6 +60,24 @@ func (d *NetworkDir) Size(name string) (size uint64, exists bool) {
 	size, exists = sizes.Size[name]
 
 	return size, exists && err == nil
+}
+
+// WriteRegions writes the regions that a validator applies. Without regions, it has no such file.
+func (d *NetworkDir) WriteRegions(name string, regions config.Regions) error {
+	path := filepath.Join(d.path, name, config.RegionsFile)
+	if regions.IsEmpty() {
+		return atomicfile.Remove(vfs.Default, path)
+	}
+
+	return d.replaceFile(path, regions.Encode(), 0o644)
+}
+
+// Region returns that of a validator by the last WriteRegions. It is empty if there is none, or if it cannot be read.
+func (d *NetworkDir) Region(name string) string {
+	var regions config.Regions
+	_ = d.readJSON(filepath.Join(name, config.RegionsFile), &regions)
+
+	return regions.Nodes[name]
 }
 
 // Prunes reports whether a validator has a readable config that lets it delete old blocks.

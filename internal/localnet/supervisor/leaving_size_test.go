@@ -26,7 +26,7 @@ func TestLeavingValidatorKeepsLargerSize(t *testing.T) {
 	}
 
 	spec := &v1alpha1.PosNetworkSpec{Storage: v1alpha1.Storage{Size: resource.MustParse("2Gi")}}
-	overrides := keepArchives(dir, spec, []string{"large", "small"})
+	overrides := leavingOverrides(dir, spec, []string{"large", "small"})
 	if size := overrides["large"].Storage.Size; size == nil || size.Value() != 3<<30 {
 		t.Errorf("the larger size has become %v", size)
 	}

@@ -92,7 +92,7 @@ func (p *planner) plan(
 	}
 
 	in.Authority = s.authority.Public()
-	in.LeavingOverrides = keepArchives(dir, &m.Spec, s.leaving)
+	in.LeavingOverrides = leavingOverrides(dir, &m.Spec, s.leaving)
 	s.input = in
 	if err := p.configureNodes(s); err != nil {
 		return nil, err
@@ -161,20 +161,20 @@ func (p *planner) configureNodes(s *networkSetup) (err error) {
 	return nil
 }
 
-// keepArchives returns the overrides with which leaving archives stay archives, and keep a larger size. The manifest no
-// longer has them.
-func keepArchives(dir *state.NetworkDir, spec *v1alpha1.PosNetworkSpec, leaving []string) map[string]v1alpha1.Validator {
+// leavingOverrides returns the settings that leaving validators keep, although the manifest no longer has them.
+// Each stays in its region. An archive stays one, and keeps a larger size.
+func leavingOverrides(dir *state.NetworkDir, spec *v1alpha1.PosNetworkSpec, leaving []string) map[string]v1alpha1.Validator {
 	overrides := map[string]v1alpha1.Validator{}
 	for _, name := range leaving {
-		if dir.Prunes(name) {
-			continue
-		}
+		own := v1alpha1.Validator{Region: dir.Region(name)}
 
-		storage := &v1alpha1.StorageOverride{Archive: true}
-		if size, exists := dir.Size(name); exists && size > topology.SizeBytes(spec.Storage.Size) {
-			storage.Size = resource.NewQuantity(int64(min(size, config.MaxSize)), resource.BinarySI)
+		if !dir.Prunes(name) {
+			own.Storage = &v1alpha1.StorageOverride{Archive: true}
+			if size, exists := dir.Size(name); exists && size > topology.SizeBytes(spec.Storage.Size) {
+				own.Storage.Size = resource.NewQuantity(int64(min(size, config.MaxSize)), resource.BinarySI)
+			}
 		}
-		overrides[name] = v1alpha1.Validator{Storage: storage}
+		overrides[name] = own
 	}
 
 	return overrides

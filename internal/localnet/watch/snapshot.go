@@ -9,6 +9,7 @@ import (
 	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/internal/control/nodemonitor"
 	"github.com/posnet/posnet/internal/control/poll"
+	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -19,6 +20,7 @@ type Network struct {
 	ID       types.Hash           // of the genesis
 	Manifest *v1alpha1.PosNetwork // must not be modified
 	Nodes    []Node               // leaving validators last; none during a reset
+	Regions  config.Regions       // that all nodes must apply
 	Progress string               // the change that is being made; empty: none
 
 	Faults    map[string]message.Faults // that a test requires, by validator
@@ -55,6 +57,7 @@ type Node struct {
 	Stopped     bool   // by the user, until started; false without a process: it will be restarted
 	IsArchive   bool   // it keeps all blocks
 	StorageSize uint64 // bytes, by the manifest
+	RegionsHash string // of the regions that it must apply
 	LastHeight  uint64 // of an archive when it was last stopped; 0: unknown
 }
 
