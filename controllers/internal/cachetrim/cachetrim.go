@@ -66,6 +66,7 @@ func Transform(object any) (any, error) {
 		delete(o.Data, resources.ConfigFile)
 		delete(o.Data, resources.PeersFile)
 		delete(o.Data, config.SizesFile)
+		delete(o.Data, config.RegionsFile)
 		if len(o.Data) == 0 {
 			o.Data = nil
 		}

@@ -220,7 +220,7 @@ func (k *FakeKubelet) writeConfig(ctx context.Context, p *corev1.Pod, r *process
 			r.config.Peers = append(r.config.Peers, peer)
 		}
 	}
-	for _, name := range []string{config.FirstStartFile, config.StartedFile, config.SizesFile, faultfile.Name} {
+	for _, name := range []string{config.FirstStartFile, config.StartedFile, config.SizesFile, config.RegionsFile, faultfile.Name} {
 		if err := k.copyOptional(ctx, p, r, name); err != nil {
 			return err
 		}
