@@ -57,6 +57,8 @@ func TestInvalidManifests(t *testing.T) {
 		},
 		"a class without a type": {"alpha", singleValidator + "  api: {service: {loadBalancerClass: a}}\n", "only a load balancer has a class"},
 		"another policy":         {"alpha", singleValidator + "  storage: {whenDeleted: Perhaps}\n", "supported values: \"Retain\", \"Delete\""},
+		"a long round trip":      {"alpha", singleValidator + "  regions: [{name: lab, roundTrips: {japan: 1001ms}}]\n", "from 0s to 1s"},
+		"a negative round trip":  {"alpha", singleValidator + "  regions: [{name: lab, roundTrips: {japan: -1ms}}]\n", "from 0s to 1s"},
 		"no image":               {"alpha", singleValidator + "  image: \"\"\n", "should be at least 1 chars long"},
 		"no peers":               {"alpha", singleValidator + "  api: {networkPolicyPeers: []}\n", "an empty list is ambiguous"},
 		"text for a switch":      {"alpha", singleValidator + "  hibernate: maybe\n", "hibernate"},

@@ -130,6 +130,9 @@ func encode(t *testing.T, in topology.Input) string {
 	for _, n := range topo.Nodes {
 		text += "-- " + n.Name + "/config.json --\n" + string(n.Config.Encode())
 	}
+	if !topo.Regions.IsEmpty() {
+		text += "-- regions.json --\n" + string(topo.Regions.Encode())
+	}
 	return text
 }
 

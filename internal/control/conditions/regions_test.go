@@ -1,0 +1,91 @@
+package conditions_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/control/conditions"
+	"github.com/posnet/posnet/node/config"
+	"github.com/posnet/posnet/node/rpc/message"
+)
+
+// withRegions returns a healthy network whose nodes apply its regions.
+func withRegions() conditions.Observation {
+	o := healthyObservation(15, 30, 27, 23, 20)
+	o.Regions = &config.Regions{Nodes: map[string]string{"a": "europe", "b": "japan", "c": "brazil", "d": "lab"}}
+	for _, n := range o.Nodes {
+		n.Status.Regions = &message.Regions{Hash: o.Regions.Hash()}
+	}
+
+	return o
+}
+
+func TestConditionsOfRegions(t *testing.T) {
+	isOldProgram := func(o *conditions.Observation) { o.Nodes[2].Status.Regions = nil }
+
+	for name, tt := range map[string]struct {
+		change func(*conditions.Observation)
+		want   string // the reason of Ready, and the other conditions that are true
+	}{
+		"all apply them":             {func(*conditions.Observation) {}, "AllReady"},
+		"one has the previous ones":  {func(o *conditions.Observation) { o.Nodes[2].Status.Regions.Hash = "old" }, "Reconciling Progressing"},
+		"one has none yet":           {func(o *conditions.Observation) { o.Nodes[2].Status.Regions.Hash = "" }, "Reconciling Progressing"},
+		"they were just removed":     {func(o *conditions.Observation) { o.Regions = &config.Regions{} }, "Reconciling Progressing"},
+		"one ignores them":           {isOldProgram, "RegionsIgnored Stalled"},
+		"a rollout may replace it":   {func(o *conditions.Observation) { isOldProgram(o); o.Progress = "restarting" }, "RegionsIgnored Progressing"},
+		"one does not respond":       {func(o *conditions.Observation) { o.Nodes[2].Status = nil }, "ValidatorsOffline Degraded"},
+		"the right ones are unknown": {func(o *conditions.Observation) { isOldProgram(o); o.Regions = nil }, "AllReady"},
+		"old programs without regions": {func(o *conditions.Observation) {
+			o.Regions = &config.Regions{}
+			for _, n := range o.Nodes {
+				n.Status.Regions = nil
+			}
+		}, "AllReady"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			o := withRegions()
+			tt.change(&o)
+			all := formatConditions(conditions.Status(o, v1alpha1.PosNetworkStatus{Phase: v1alpha1.PhaseRunning}))
+
+			got := strings.TrimSuffix(strings.Fields(all["Ready"])[1], ":")
+			for _, kind := range []string{"Progressing", "Stalled", "Degraded"} {
+				if strings.HasPrefix(all[kind], "True") {
+					got += " " + kind
+				}
+			}
+			if got != tt.want {
+				t.Errorf("got %q, want %q: %v", got, tt.want, all)
+			}
+		})
+	}
+}
+
+func TestNodeThatIgnoresRegionsIsNamedAndStaysReady(t *testing.T) {
+	o := withRegions()
+	o.Nodes[2].Name, o.Validators.Validators[2].Name = "carol", "carol"
+	o.Nodes[2].Status.Regions = nil
+
+	s := conditions.Status(o, v1alpha1.PosNetworkStatus{})
+	if ready := formatConditions(s)["Ready"]; !strings.Contains(ready, "carol") || s.ReadyValidators != 4 {
+		t.Errorf("%d validators are ready, and Ready is %s", s.ReadyValidators, ready)
+	}
+}
+
+func TestStatusKeepsTheRegionsWhileTheyAreUnknown(t *testing.T) {
+	o := withRegions()
+	s := conditions.Status(o, v1alpha1.PosNetworkStatus{})
+
+	o.Regions = nil
+	s = conditions.Status(o, s)
+	for _, v := range s.ValidatorStatuses {
+		if want := withRegions().Regions.Nodes[v.Name]; v.Region != want {
+			t.Errorf("%s is in %q, want %s", v.Name, v.Region, want)
+		}
+	}
+
+	o.Regions = &config.Regions{}
+	if v := conditions.Status(o, s).ValidatorStatuses[0]; v.Region != "" {
+		t.Errorf("%s is still in %s", v.Name, v.Region)
+	}
+}
