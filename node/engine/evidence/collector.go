@@ -3,6 +3,7 @@ package evidence
 
 import (
 	"log/slog"
+	"time"
 
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/chain/equivocation"
@@ -47,11 +48,18 @@ func Open(c Config) (*Collector, error) {
 	return &Collector{Config: c, Votes: votes, Proposals: proposals, detector: detector}, nil
 }
 
-// StartHeight starts to compare the messages of the two heights above the head.
-func (c *Collector) StartHeight() {
+// StartHeight starts to compare the messages of the two heights above the head. roundTrip is the longest between two regions.
+//
+// The votes of a distant validator arrive up to a round trip after the commit, which is 32 blocks on a chain with 10 ms
+// blocks and a round trip of 320 ms. They take a second round trip if it must first fetch the block's records.
+func (c *Collector) StartHeight(now time.Time, roundTrip time.Duration) {
 	next := c.Chain.Next()
-	c.detector.Watch(next.Height, next.Validators)
-	c.detector.Watch(next.Height+1, next.NextValidators)
+	if roundTrip > 0 {
+		c.detector.KeepUntil(next.Height-1, now.Add(2*roundTrip))
+	}
+
+	c.detector.Watch(next.Height, next.Validators, now)
+	c.detector.Watch(next.Height+1, next.NextValidators, now)
 }
 
 // Observe compares an unverified message with the earlier ones of its signer. If it conflicts with one, both are
