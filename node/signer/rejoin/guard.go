@@ -39,6 +39,7 @@ type Config struct {
 
 	Mesh       func() []p2p.PeerInfo // the configured peers with their names
 	Uptime     func() time.Duration
+	RoundTrip  func() time.Duration  // the longest between two regions
 	Step       func(consensus.Event) // passes an event to the core
 	Reevaluate func()                // the reasons for a block may have changed
 	Enqueue    func(call func())     // makes a call on the main loop
@@ -66,7 +67,7 @@ func NewGuard(c Config) *Guard {
 	})
 	g.observer = newObserver(observerConfig{
 		Self: c.Self, Configured: c.Configured, FirstStart: c.FirstStart, HasStarted: c.HasStarted, ProposeTimeout: c.ProposeTimeout,
-		Peers: c.Peers, Clock: c.Clock, Logger: c.Logger,
+		Peers: c.Peers, Clock: c.Clock, Logger: c.Logger, RoundTrip: c.RoundTrip,
 		RequestVotes: g.requestVotes,
 		Permit:       g.permitVoting,
 		Recheck:      func() { c.Enqueue(g.Check) },

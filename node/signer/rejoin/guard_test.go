@@ -38,6 +38,7 @@ func startGuard(n *parttest.Node, askForBlock func(uint64)) *Guard {
 
 		Mesh:       func() []p2p.PeerInfo { return nil },
 		Uptime:     func() time.Duration { return n.Clock.Now().Sub(started) },
+		RoundTrip:  func() time.Duration { return 0 },
 		Reevaluate: func() {},
 	})
 	g.Start()

@@ -17,7 +17,7 @@ const (
 	// quorum had block h-2.
 	heightMargin = 2
 	// voteEchoTimeout is how long peers have to send votes of this validator that they hold.
-	// They send them as soon as they are connected, and on request.
+	// They send them as soon as they are connected, and on request. Regions prolong it: see view.echoTimeout.
 	voteEchoTimeout = 300 * time.Millisecond
 	// firstStartDelay is how long absent peers have to contradict a first start, if they could
 	// have a chain that no other peer has. A peer that runs connects within two seconds.
@@ -54,7 +54,7 @@ func (o *observation) addReports(v view) (awaitsEcho bool) {
 	case o.witnessesAt.IsZero():
 		o.witnessesAt = v.now
 		awaitsEcho = true
-	case v.elapsed(o.witnessesAt, voteEchoTimeout):
+	case v.elapsed(o.witnessesAt, v.echoTimeout()):
 		return false
 	}
 
@@ -106,7 +106,7 @@ func (o *observation) decide(v view, c observerConfig) verdict {
 		return vote.onlyIf(firstStart && caughtUp && v.elapsed(o.quorumAt, firstStartDelay))
 	case firstStart && o.maxSignedHeight == 0, len(v.others) == 0:
 		return vote // a new network, or one without other nodes
-	case !v.elapsed(o.witnessesAt, voteEchoTimeout):
+	case !v.elapsed(o.witnessesAt, v.echoTimeout()):
 		return wait
 	case c.Permit != nil && !firstStart:
 		// Permit knows only validators. If they have lost their disks too, a full node may have the only chain.
@@ -114,7 +114,7 @@ func (o *observation) decide(v view, c observerConfig) verdict {
 		return askPermit.onlyIf(hasReportedBlocks || hasWaited)
 	case v.head >= o.maxSignedHeight:
 		return vote
-	case !caughtUp || !v.elapsed(o.caughtUpAt, voteEchoTimeout):
+	case !caughtUp || !v.elapsed(o.caughtUpAt, v.echoTimeout()):
 		return wait
 	}
 	return vote.onlyIf(firstStart || hasWaited)
@@ -135,7 +135,11 @@ type view struct {
 	others     []peers.Peer        // see otherNodes
 	announced  uint64              // see peers.Heights
 	now        time.Time
+	roundTrip  time.Duration // the longest between two regions
 }
+
+// echoTimeout lets a request for own votes reach the farthest peer, and its response return.
+func (v view) echoTimeout() time.Duration { return voteEchoTimeout + v.roundTrip }
 
 func (v view) elapsed(since time.Time, d time.Duration) bool { return v.now.Sub(since) >= d }
 

@@ -18,6 +18,7 @@ type observerConfig struct {
 	FirstStart     bool              // the user states that this validator has never signed
 	HasStarted     bool              // the chain has had a block, even if no peer has one
 	ProposeTimeout time.Duration
+	RoundTrip      func() time.Duration // the longest between two regions
 	Peers          *peers.Tracker
 	Clock          clock.Clock
 	Logger         *slog.Logger
@@ -67,11 +68,11 @@ func (o *observer) Check(head uint64, validators *types.ValidatorSet) (ended boo
 
 	v := o.view(head, validators)
 	if awaitsEcho := o.observed.addReports(v); awaitsEcho {
-		o.Clock.AfterFunc(voteEchoTimeout, o.Recheck)
+		o.Clock.AfterFunc(v.echoTimeout(), o.Recheck)
 	}
 	if needsVotes := o.observed.addSync(v); needsVotes && o.RequestVotes != nil {
 		o.RequestVotes()
-		o.Clock.AfterFunc(voteEchoTimeout, o.Recheck)
+		o.Clock.AfterFunc(v.echoTimeout(), o.Recheck)
 	}
 
 	result := o.observed.decide(v, o.observerConfig)
@@ -94,7 +95,7 @@ func (o *observer) Awaited(head uint64, validators *types.ValidatorSet) []types.
 func (o *observer) view(head uint64, validators *types.ValidatorSet) view {
 	v := view{
 		self: o.Self, head: head, validators: validators,
-		announced: o.Peers.Heights(head, validators).Announced, now: o.Clock.Now(),
+		announced: o.Peers.Heights(head, validators).Announced, now: o.Clock.Now(), roundTrip: o.RoundTrip(),
 	}
 	for _, key := range otherNodes(o.Self, validators, o.Configured) {
 		v.others = append(v.others, o.Peers.Get(key))

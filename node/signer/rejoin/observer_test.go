@@ -22,6 +22,7 @@ type fixture struct {
 	head       uint64
 	validators *types.ValidatorSet
 	rechecks   int
+	roundTrip  time.Duration
 }
 
 func newFixture(t *testing.T, stakes ...uint64) *fixture {
@@ -41,7 +42,7 @@ func newFixture(t *testing.T, stakes ...uint64) *fixture {
 	}
 	f.observer = newObserver(observerConfig{
 		Self: key(0), Configured: configured, ProposeTimeout: observerTimeout, Peers: peers.NewTracker(clock.System{}), Clock: clock.System{},
-		Logger: slog.New(slog.DiscardHandler), Recheck: func() { f.rechecks++ },
+		Logger: slog.New(slog.DiscardHandler), Recheck: func() { f.rechecks++ }, RoundTrip: func() time.Duration { return f.roundTrip },
 	}, true)
 	return f
 }
@@ -102,6 +103,40 @@ func TestOwnVoteSeen(t *testing.T) {
 		f.head = 1
 		f.expect(false, "above the height of the vote")
 	})
+}
+
+// Both waits for own votes, after the reports and after the blocks, last a round trip longer.
+func TestDistantPeersHaveTimeToReturnOwnVotes(t *testing.T) {
+	for _, head := range []uint64{0, 5} {
+		run(t, func(t *testing.T) {
+			f := newFixture(t, 25, 25, 25, 25)
+			f.roundTrip = 322 * time.Millisecond
+			f.FirstStart = head > 0
+			f.RequestVotes = func() {}
+			f.report(1, head)
+			f.report(2, head)
+
+			if head > 0 {
+				time.Sleep(time.Minute)
+				f.head = head
+				f.expect(true, "right after the blocks")
+			}
+
+			synctest.Wait()
+			before := f.rechecks
+			time.Sleep(voteEchoTimeout + f.roundTrip - 1)
+			f.expect(true, "while a response can be on its way")
+
+			synctest.Wait()
+			early := f.rechecks - before
+			time.Sleep(1)
+			synctest.Wait()
+			if early != 0 || f.rechecks != before+1 {
+				t.Errorf("at height %d: %d rechecks, %d of them too early", head, f.rechecks-before, early)
+			}
+			f.expect(false, "after the round trip")
+		})
+	}
 }
 
 func TestExistingChain(t *testing.T) {
