@@ -239,6 +239,9 @@ type Validator struct {
 	// VoteHeight is the newest height at which this node has received its prevote and its precommit for a block. It is
 	// absent for the node itself, and without such votes for the 14 newest blocks.
 	VoteHeight uint64 `json:"voteHeight,omitempty"`
+
+	// Region is its current region, also in a response for an earlier height. It is absent in a network without regions.
+	Region string `json:"region,omitempty"`
 }
 
 // Peers is the response of op peers.
@@ -261,6 +264,9 @@ type Peer struct {
 
 	// Suspended is true if the peer is online, and reports that double-sign protection keeps it from voting.
 	Suspended bool `json:"suspended,omitempty"`
+
+	// Region is that of the peer, as this node applies it. It is absent in a network without regions.
+	Region string `json:"region,omitempty"`
 }
 
 // PoolSize is an event of the topic pool.

@@ -518,6 +518,8 @@ export interface Peer {
   connected?: string[];
   /** Suspended is true if the peer is online, and reports that double-sign protection keeps it from voting. */
   suspended?: boolean;
+  /** Region is that of the peer, as this node applies it. It is absent in a network without regions. */
+  region?: string;
 }
 
 /** Proof is the response of op proof. */
@@ -1224,6 +1226,8 @@ export interface ValidatorStatus {
   /** VoteHeight is the newest height at which this node has received its prevote and its precommit for a block. It is
    * absent for the node itself, and without such votes for the 14 newest blocks. */
   voteHeight?: number;
+  /** Region is its current region, also in a response for an earlier height. It is absent in a network without regions. */
+  region?: string;
 }
 
 /** ValidatorSetChange is a height after which the validators change. */
