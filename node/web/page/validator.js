@@ -69,6 +69,9 @@ function yieldOf(v, total) {
   return (yieldBlocks * reward * (1 - (v.commissionPercent ?? 0) / 100)) / total;
 }
 
+/** Returns the key of the label for a region in a list, which is empty in a network without regions. */
+export const regionKeys = () => (status.value?.regions?.hash ? ["region"] : []);
+
 /**
  * Returns what is known of a validator, by the key of its label.
  * @param {KnownValidator} v
@@ -78,7 +81,9 @@ function yieldOf(v, total) {
 export function describe(v, peers) {
   const total = allValidators.value.reduce((n, other) => n + other.effectiveStake, 0);
   const stats = fairness.value?.participants.find((p) => p.key === v.key);
-  const report = [status.value, ...peers].find((p) => p?.key === v.key);
+  const peer = peers.find((p) => p.key === v.key);
+  const isSelf = v.key === status.value?.key;
+  const report = isSelf ? status.value : peer;
 
   return {
     "stake": html`${number(v.effectiveStake)} <small>(${percent(v.effectiveStake / total, 0)})</small>`,
@@ -87,6 +92,7 @@ export function describe(v, peers) {
     "missed": known(v.missed ?? stats?.missed),
     "height": heightOf(v, v.height ?? report?.height),
     "version": clean(report?.version) || "–",
+    "region": clean(isSelf ? status.value?.regions?.own : peer?.region ?? v.region) || "–",
     "account": html`<${Account} id=${v.key} />`,
     "stake.power": percent(v.effectiveStake / total),
     "stake.yield": percent(yieldOf(v, total)),
@@ -125,7 +131,8 @@ export function ValidatorView({ id }) {
   const values = describe(v, data?.peers ?? []);
   const won = blocks.value.filter((b) => b.key === v.key).slice(-shownBlocks).reverse();
   const figures = v.state ? stakingFigures : ["stake", ...draws];
-  const details = [...(v.state ? [...draws, "stake"] : []), "stake.next", "height", "version", "account"];
+  const stakeDetails = [...(v.state ? [...draws, "stake"] : []), "stake.next"];
+  const details = [...regionKeys(), ...stakeDetails, "height", "version", "account"];
 
   /** @param {string[]} keys */
   const pick = (keys) => keys.map((key) => [t(key), values[key]]);

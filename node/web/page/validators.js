@@ -8,7 +8,7 @@ import { StakeShares } from "./shares.js";
 import { Strip } from "./strip.js";
 import { clean, number, t } from "./text.js";
 import { Card, Participant, Table, Verdict, Who, allValidators, byName, html, initials, useNode } from "./ui.js";
-import { SlashLink, State, describe, yieldNote } from "./validator.js";
+import { SlashLink, State, describe, regionKeys, yieldNote } from "./validator.js";
 
 /** @import { Peer, ValidatorStatus } from "./client.js" */
 
@@ -27,7 +27,8 @@ export function Validators() {
   const { data } = useNode((client) => client.call("peers"), second.value);
   const peers = data?.peers ?? [];
   const bonds = staking.value;
-  const columns = bonds ? [...stakingColumns, ...(bonds.totals.burned ? ["stake.slashed"] : [])] : plainColumns;
+  const figures = bonds ? [...stakingColumns, ...(bonds.totals.burned ? ["stake.slashed"] : [])] : plainColumns;
+  const columns = [...regionKeys(), ...figures];
   const list = [...allValidators.value].sort((a, b) => b.effectiveStake - a.effectiveStake || byName(a, b));
 
   const rows = list.map((v) => {
@@ -48,7 +49,7 @@ export function Validators() {
     <${Card}>
       <${Awaited} />
       <${Table} layout="stacked" label=${t("validators")} rows=${rows}
-        classes=${["", "", ...columns.map(() => "numeric")]}
+        classes=${["", "", ...columns.map((key) => (key === "region" ? "" : "numeric"))]}
         head=${["validator", "state", ...columns].map((key) => t(key))} />
       ${bonds && html`<p>${t("stake.weightNote")} ${yieldNote()}</p>`}
     <//>
