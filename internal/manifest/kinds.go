@@ -106,8 +106,11 @@ func newEntry(source string, object document.Object) (entry, error) {
 	switch name, isSnapshot := snapshotName(object); {
 	case err != nil:
 	case e.kind == v1alpha1.Kind:
-		e.value = &v1alpha1.PosNetwork{}
-		err = decode(object, loadSchema(), e.value)
+		network := &v1alpha1.PosNetwork{}
+		e.value = network
+		if err = decode(object, loadSchema(), network); err == nil {
+			err = checkRegions(object, network)
+		}
 	case e.kind == v1alpha1.TestKind:
 		e.value = &v1alpha1.PosTest{}
 		err = decode(object, loadTestSchema(), e.value)

@@ -12,8 +12,8 @@ import (
 )
 
 // Merge returns a network with an edit of its spec, in JSON. It is merged like in server-side apply:
-// objects by their fields, and lists by the names of their items. The result has defaults and is
-// valid; otherwise, the error is an *Error.
+// objects by their fields, and lists by the names of their items. The result has defaults and matches
+// the schema; otherwise, the error is an *Error. After the last edit, see CheckRegions.
 func Merge(n *v1alpha1.PosNetwork, edit []byte) (*v1alpha1.PosNetwork, error) {
 	text, err := json.Marshal(n)
 	if err != nil {

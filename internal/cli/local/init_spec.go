@@ -79,6 +79,9 @@ func (s sample) withSpecs(specs []string, out io.Writer) (sample, error) {
 	if err != nil {
 		return s, err
 	}
+	if err := manifest.CheckRegions(network); err != nil {
+		return s, invalidSpec(err)
+	}
 
 	merged, err := document.EncodeYAML(map[string]any{
 		"apiVersion": network.APIVersion, "kind": network.Kind,

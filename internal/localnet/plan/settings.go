@@ -21,17 +21,27 @@ import (
 
 // MergeSettings returns a manifest with the edits of posnet set, and without some validators. The result is valid.
 func MergeSettings(m *v1alpha1.PosNetwork, edits []json.RawMessage, remove []string) (_ *v1alpha1.PosNetwork, err error) {
-	for _, edit := range edits {
-		if m, err = manifest.Merge(m, edit); err != nil {
-			return nil, fmt.Errorf("invalid settings%w", err)
-		}
+	if m, err = mergeEdits(m, edits); err != nil {
+		return nil, err
 	}
-
 	if m, err = withoutValidators(m, remove); err != nil {
 		return nil, err
 	}
 	if _, err := blockbuilder.Compile(m.Spec.Builder.When); err != nil {
 		return nil, fmt.Errorf("invalid settings: spec.builder.when: %w", err)
+	}
+	if err := manifest.CheckRegions(m); err != nil {
+		return nil, fmt.Errorf("invalid settings%w", err)
+	}
+
+	return m, nil
+}
+
+func mergeEdits(m *v1alpha1.PosNetwork, edits []json.RawMessage) (_ *v1alpha1.PosNetwork, err error) {
+	for _, edit := range edits {
+		if m, err = manifest.Merge(m, edit); err != nil {
+			return nil, fmt.Errorf("invalid settings%w", err)
+		}
 	}
 
 	return m, nil
@@ -51,12 +61,13 @@ func CheckKept(applied, now *v1alpha1.PosNetwork, edits []json.RawMessage, remov
 }
 
 func hasSettings(m *v1alpha1.PosNetwork, edits []json.RawMessage, remove []string) bool {
-	again, err := MergeSettings(m, edits, nil)
+	again, err := mergeEdits(m, edits)
 	if err != nil {
 		return false
 	}
 
 	isRemoved := func(v v1alpha1.Validator) bool { return slices.Contains(remove, v.Name) }
+	again = again.DeepCopy()
 	again.Spec.Validators = slices.DeleteFunc(again.Spec.Validators, isRemoved)
 
 	return equality.Semantic.DeepEqual(again.Spec, m.Spec)
