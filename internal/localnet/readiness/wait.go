@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/internal/localnet/watch"
 	"github.com/posnet/posnet/node/health/archive"
 	"github.com/posnet/posnet/node/health/liveness"
+	"github.com/posnet/posnet/node/health/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -41,17 +42,20 @@ type Wait struct {
 
 	acceptsHalt     bool      // see NewEditWait
 	acceptsLostData bool      // a node without its votes may wait for a stopped peer
+	needsRegions    bool      // the wait fails if a node ignores the regions
 	staleHaltSince  time.Time // zero: no node has reported one
 	lateVoterSince  time.Time // when checkVoters first found one
 }
 
 // NewWait begins a wait for the node with a name. Without a name, it is for all nodes that are not stopped, and for a
 // quorum.
-func NewWait(name string) *Wait { return &Wait{name: name, acceptsLostData: name != ""} }
+func NewWait(name string) *Wait {
+	return &Wait{name: name, acceptsLostData: name != "", needsRegions: name == ""}
+}
 
 // NewEditWait begins the wait after an edit. It is for all nodes that are not stopped, and for a quorum if they can be one.
 // An edit can be complete on a halted chain.
-func NewEditWait() *Wait { return &Wait{acceptsHalt: true} }
+func NewEditWait() *Wait { return &Wait{acceptsHalt: true, needsRegions: true} }
 
 // NewCheckpointWait is like NewEditWait for nodes that start from a checkpoint, which can have stopped and wiped validators.
 func NewCheckpointWait() *Wait { return &Wait{acceptsHalt: true, acceptsLostData: true} }
@@ -94,6 +98,9 @@ func (w *Wait) CheckProcesses(processes []Process) error {
 func (w *Wait) Check(nodes []watch.Node, s *nodemonitor.Snapshot, now time.Time) (state State, reason error) {
 	if err := w.checkNodes(nodes, s); err != nil {
 		return Pending, err
+	}
+	if err := checkRegions(nodes, s); err != nil && w.needsRegions {
+		return Futile, err
 	}
 	if haltsAtBound(s) || (w.acceptsHalt && staysHalted(s)) {
 		return Ready, nil
@@ -177,6 +184,21 @@ func (w *Wait) checkNodes(nodes []watch.Node, s *nodemonitor.Snapshot) error {
 	}
 
 	return nil
+}
+
+// checkRegions returns an error that names the nodes whose programs do not know regions, if the network has some.
+func checkRegions(nodes []watch.Node, s *nodemonitor.Snapshot) error {
+	var names []string
+	for i, node := range s.Nodes {
+		if nodes[i].RegionsHash != "" && node.Status != nil && node.Status.Regions == nil {
+			names = append(names, node.Name)
+		}
+	}
+
+	if len(names) == 0 {
+		return nil
+	}
+	return errors.New(nodestatus.ExplainIgnoredRegions(names))
 }
 
 // isAtBound reports whether a node waits for a larger storage.size. It serves reads, and the user raises the size on the

@@ -88,6 +88,35 @@ func matches(err error, text string) bool {
 	return text != "" && strings.Contains(err.Error(), text)
 }
 
+func TestWaitsForRegions(t *testing.T) {
+	for name, tt := range map[string]struct {
+		required string
+		dave     *message.Regions
+		wait     *Wait
+		want     State
+	}{
+		"all apply them":              {"new", &message.Regions{Hash: "new"}, NewEditWait(), Ready},
+		"an edit has not arrived":     {"new", &message.Regions{Hash: "old"}, NewEditWait(), Pending},
+		"a removal has not arrived":   {"", &message.Regions{Hash: "old"}, NewEditWait(), Pending},
+		"ignored after an edit":       {"new", nil, NewEditWait(), Futile},
+		"ignored at the start":        {"new", nil, NewWait(""), Futile},
+		"the start of one node":       {"new", nil, NewWait("dave"), Ready},
+		"an old node without regions": {"", nil, NewWait(""), Ready},
+	} {
+		n := newNetwork()
+		for i := range n.targets {
+			n.targets[i].RegionsHash = tt.required
+			n.status(i).Regions = &message.Regions{Hash: tt.required}
+		}
+		n.status(dave).Regions = tt.dave
+
+		state, reason := tt.wait.Check(n.targets, n.Snapshot, start)
+		if state != tt.want || (state != Ready && !matches(reason, "dave")) {
+			t.Errorf("%s: got state %d (%v), want %d", name, state, reason, tt.want)
+		}
+	}
+}
+
 func TestCheck(t *testing.T) {
 	for name, tt := range map[string]struct {
 		awaited string
