@@ -16,6 +16,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/internal/control/nodemonitor"
 	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/internal/localnet/logs"
@@ -172,6 +173,14 @@ func TestScreens(t *testing.T) {
 	}
 	reverted := quickstart(128)
 	reverted.Head.LastRevert = &message.Revert{Checkpoint: "prepared", Height: 125}
+	ignoredRegions := quickstart(128)
+	ignoredRegions.Manifest.Spec.Validators = []v1alpha1.Validator{{Name: "alice", Region: "us-east"}}
+	for i, region := range []string{"us-east", "europe", "japan", "south-africa"} {
+		ignoredRegions.Status.ValidatorStatuses[i].Region = region
+	}
+	ignoredRegions.Status.Conditions = []metav1.Condition{
+		{Type: v1alpha1.ConditionReady, Status: "False", Reason: conditions.ReasonRegionsIgnored, Message: "bob ignores the regions"},
+	}
 	warning := logs.Warning{Node: "bob", Text: "the link to carol is down error=EOF"}
 
 	tests := []struct {
@@ -194,6 +203,7 @@ func TestScreens(t *testing.T) {
 		{"80x24-restore", []tea.Msg{size(80, 24), quickstart(128), keyPress("R"), warning}},
 		{"120x40-history", []tea.Msg{size(120, 40), quickstart(128), warning, shifted}},
 		{"80x24-full-node", []tea.Msg{size(80, 24), fullNode}},
+		{"80x24-ignored-regions", []tea.Msg{size(80, 24), ignoredRegions}},
 		{"80x24-test", []tea.Msg{size(80, 24), tested}},
 		{"80x24-stopped", []tea.Msg{size(80, 24), stopped, keyPress("j"), keyPress("j"), keyPress("j")}},
 		{"80x24-long-error", []tea.Msg{size(80, 24), quickstart(128), logs.Warning{Node: "alpha", Error: true,

@@ -13,11 +13,13 @@ import (
 	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/internal/manifest/topology"
 )
 
 // The columns of the table.
 const (
 	columnName = iota // with a mark in the first three characters
+	columnRegion
 	columnCanFail
 	columnStake
 	columnDelegated
@@ -66,7 +68,7 @@ func columnWidths(rows []row, width, minBar int) (widths [columnCount]int) {
 	}
 	optional := []int{
 		columnMissed, columnWins, columnAddress, columnHeight,
-		columnExpected, columnDelegated, columnStake, columnCanFail,
+		columnExpected, columnRegion, columnDelegated, columnStake, columnCanFail,
 	}
 	for _, i := range optional {
 		if rest < minBar && widths[i] > 0 {
@@ -85,11 +87,14 @@ func columnWidths(rows []row, width, minBar int) (widths [columnCount]int) {
 
 func (m Model) table(count int) []string {
 	head := row{cells: [columnCount]string{
-		"   VALIDATOR", "CAN FAIL", "STAKE", "", "EXPECTED", "SHARE OF DRAWS",
+		"   VALIDATOR", "", "CAN FAIL", "STAKE", "", "EXPECTED", "SHARE OF DRAWS",
 		"DRAWN", "WINS", "MISSED", "HEIGHT", "CLIENT API",
 	}}
 	if m.snap.Manifest.Spec.Staking != nil {
 		head.cells[columnDelegated] = "DELEGATED"
+	}
+	if topology.HasRegions(&m.snap.Manifest.Spec) {
+		head.cells[columnRegion] = "REGION"
 	}
 
 	rows := []row{head}
@@ -127,7 +132,7 @@ func (r row) render(widths [columnCount]int, scale float64) string {
 	var visible []string
 	for i, cell := range r.cells {
 		switch i {
-		case columnName, columnCanFail, columnBar, columnAddress:
+		case columnName, columnRegion, columnCanFail, columnBar, columnAddress:
 			cell = padRight(cell, widths[i])
 		default:
 			cell = padLeft(cell, widths[i])
@@ -178,7 +183,7 @@ func (m Model) validator(v v1alpha1.ValidatorStatus) row {
 	}
 	if v.FullNode {
 		return row{cells: [columnCount]string{
-			name, canFail, "", "", "", faintStyle.Render("full node"), "", "", "", height, v.Address,
+			name, v.Region, canFail, "", "", "", faintStyle.Render("full node"), "", "", "", height, v.Address,
 		}}
 	}
 
@@ -190,7 +195,7 @@ func (m Model) validator(v v1alpha1.ValidatorStatus) row {
 	b := bar{value: m.snap.Drawn[v.Name], mark: m.snap.Shares[v.Name].Expected}
 
 	return row{[columnCount]string{
-		name, canFail, formatStake(displayedStake(v)), delegated, percent(b.mark), "",
+		name, v.Region, canFail, formatStake(displayedStake(v)), delegated, percent(b.mark), "",
 		percent(b.value), fmt.Sprint(v.Won), m.missed(v.Name), height, v.Address,
 	}, b}
 }
@@ -228,7 +233,7 @@ func (m Model) otherParticipants() row {
 	}
 
 	return row{[columnCount]string{
-		" " + faintStyle.Render("◆") + " " + name, "", number, "", percent(b.mark), "",
+		" " + faintStyle.Render("◆") + " " + name, "", "", number, "", percent(b.mark), "",
 		percent(b.value), fmt.Sprint(s.Wins),
 	}, b}
 }

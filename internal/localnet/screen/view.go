@@ -8,10 +8,12 @@ import (
 
 	tea "charm.land/bubbletea/v2"
 	"github.com/charmbracelet/x/ansi"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/internal/localnet/watch"
 	"github.com/posnet/posnet/node/health/nodestatus"
 )
@@ -188,6 +190,12 @@ func worstCondition(s *watch.Snapshot) (string, time.Time) {
 			}
 			return c.Message, c.LastTransitionTime.Time
 		}
+	}
+
+	// The chain is healthy then, so none of those conditions is true.
+	ready := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionReady)
+	if ready != nil && ready.Reason == conditions.ReasonRegionsIgnored {
+		return ready.Message, ready.LastTransitionTime.Time
 	}
 	return "", time.Time{}
 }
