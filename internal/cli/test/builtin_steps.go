@@ -25,7 +25,7 @@ func withSpareFirstNode(n *v1alpha1.PosNetwork) *v1alpha1.PosNetwork {
 	first := n.Spec.Validators[0]
 	others := n.Spec.Validators[1:]
 	if len(others) == 0 {
-		gateway := v1alpha1.Validator{Name: "gateway"}
+		gateway := v1alpha1.Validator{Name: "gateway", Region: first.Region}
 		if first.Name == gateway.Name {
 			gateway.Name = "full-node"
 		}

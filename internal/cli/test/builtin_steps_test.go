@@ -37,9 +37,12 @@ func TestBuiltInStepsHaltAnyNetwork(t *testing.T) {
 		stakes := rapid.SliceOfN(rapid.SampledFrom([]int{1, 0, 2, 3, 100}), 1, len(names)).
 			Filter(func(stakes []int) bool { return slices.Max(stakes) > 0 }).Draw(t, "stakes")
 
+		region := rapid.SampledFrom([]string{"", "region: japan"}).Draw(t, "region")
+
 		var validators string
 		for i, stake := range stakes {
-			validators += fmt.Sprintf("{name: %s, stake: %d, replicas: %d},", names[i], 1000*stake, rapid.IntRange(1, 2).Draw(t, "replicas"))
+			replicas := rapid.IntRange(1, 2).Draw(t, "replicas")
+			validators += fmt.Sprintf("{name: %s, stake: %d, replicas: %d, %s},", names[i], 1000*stake, replicas, region)
 		}
 		network, err := manifest.Read("test", strings.NewReader(fmt.Sprintf(
 			"{apiVersion: posnet.dev/v1alpha1, kind: PosNetwork, metadata: {name: own}, spec: {validators: [%s], %s}}",

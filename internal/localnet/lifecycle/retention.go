@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/manifest/topology"
 )
 
 // Retention is the settings of a spec that decide which blocks its nodes keep.
@@ -96,6 +97,9 @@ func removedNodes(current, next *v1alpha1.PosNetworkSpec, areArchives bool) (nam
 		}
 
 		entry := fmt.Sprintf("name: %s, stake: %d", yamlName(v.Name), v.Stake)
+		if region := regionForReturn(v, next); region != "" {
+			entry += ", region: " + yamlName(region)
+		}
 		if areArchives {
 			entry += ", storage: {archive: true}"
 		}
@@ -110,6 +114,18 @@ func removedNodes(current, next *v1alpha1.PosNetworkSpec, areArchives bool) (nam
 	}
 
 	return names, "validators: [" + strings.Join(entries, ", ") + "]"
+}
+
+// regionForReturn returns the region with which a removed node can join a valid spec again. That is its own, unless the same
+// edit has ruled that out, for example by giving the other nodes their first regions.
+func regionForReturn(removed v1alpha1.Validator, spec *v1alpha1.PosNetworkSpec) string {
+	joined := *spec
+	joined.Validators = append(slices.Clone(spec.Validators), removed)
+
+	if len(topology.CheckRegions(&joined)) > 0 {
+		return spec.Validators[0].Region
+	}
+	return removed.Region
 }
 
 // yamlName quotes only the names that YAML would not read as a string, such as "no". Nested quotes are hard to read.

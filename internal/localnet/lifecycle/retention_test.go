@@ -77,6 +77,23 @@ func TestRemovedArchives(t *testing.T) {
 	}
 }
 
+func TestUndoOfRemovalHasValidRegion(t *testing.T) {
+	for _, tt := range []struct{ own, others, want string }{
+		{"japan", "europe", "stake: 1, region: japan}]"},
+		{"lab", "europe", "stake: 1, region: europe}]"}, // the edit has also removed that region
+		{"", "europe", "stake: 1, region: europe}]"},
+		{"japan", "", "stake: 1}]"},
+	} {
+		current := keeping(1000, false)
+		current.Validators = []v1alpha1.Validator{{Name: "removed", Stake: 1, Region: tt.own}}
+		next := &v1alpha1.PosNetworkSpec{Validators: []v1alpha1.Validator{{Name: "other", Stake: 2, Region: tt.others}}}
+
+		if _, undo := RemovedPruningNodes(current, next); !strings.HasSuffix(undo, tt.want) {
+			t.Errorf("%+v: got %s", tt, undo)
+		}
+	}
+}
+
 func TestYAMLName(t *testing.T) {
 	for name, want := range map[string]string{"alice": "alice", "no": "'no'", "null": "'null'", "y": "'y'"} {
 		if got := yamlName(name); got != want {
