@@ -22,8 +22,10 @@ func Differences(original, spec *v1alpha1.PosNetworkSpec) ([]string, error) {
 		return nil, err
 	}
 
-	before["validators"] = byName(before["validators"])
-	after["validators"] = byName(after["validators"])
+	for _, list := range []string{"validators", "regions"} {
+		before[list] = byName(before[list])
+		after[list] = byName(after[list])
+	}
 
 	return compareFields("", before, after), nil
 }
