@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/manifest"
+	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/internal/simnet"
 	"github.com/posnet/posnet/node/sim"
 )
@@ -104,8 +105,13 @@ func settingChanges(n *v1alpha1.PosNetwork) []change {
 	spec, _ := json.Marshal(n.Spec) // it was decoded from JSON
 
 	var all []change
+	if topology.HasRegions(&n.Spec) {
+		all = append(all, change{text: "without the regions", apply: func(o *simnet.Options) { o.Network = withoutRegions(n) }})
+	}
+
 	for _, path := range fieldsOf(spec) {
-		if strings.HasSuffix(path, "].stake") { // it has no default
+		// A stake has no default, and one validator alone cannot lose its region.
+		if strings.HasSuffix(path, "].stake") || strings.HasSuffix(path, "].region") {
 			continue
 		}
 
@@ -118,4 +124,13 @@ func settingChanges(n *v1alpha1.PosNetwork) []change {
 		}
 	}
 	return all
+}
+
+func withoutRegions(n *v1alpha1.PosNetwork) *v1alpha1.PosNetwork {
+	n = n.DeepCopy()
+	for i := range n.Spec.Validators {
+		n.Spec.Validators[i].Region = ""
+	}
+
+	return n
 }

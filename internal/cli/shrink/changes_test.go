@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/internal/simnet"
 	"github.com/posnet/posnet/node/sim"
 )
@@ -169,5 +170,23 @@ func TestSettingsOfEachValidatorHaveDefaults(t *testing.T) {
 	want := []string{"with the default of validators[carol].builder.when"}
 	if got := textsOf(settingChanges(o.Network)); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestRegionsAreRemovedTogether(t *testing.T) {
+	o := load(t, "[]")
+	configure(t, &o, `{"builder": null}`)
+	for i := range o.Network.Spec.Validators {
+		o.Network.Spec.Validators[i].Region = "japan"
+	}
+
+	changes := settingChanges(o.Network)
+	if len(changes) != 1 {
+		t.Fatalf("got %q, want one change", textsOf(changes))
+	}
+
+	changed := applied(o, changes[0]).Network
+	if topology.HasRegions(&changed.Spec) || !topology.HasRegions(&o.Network.Spec) {
+		t.Errorf("the change gives %+v, and leaves %+v", changed.Spec.Validators, o.Network.Spec.Validators)
 	}
 }
