@@ -34,6 +34,7 @@ type forkFlags struct {
 	hasNetwork   bool // --network is set
 	features     ForkFeatures
 	spec         *v1alpha1.PosNetworkSpec // of the copy; nil: the settings that the node reports
+	omissions    []string                 // what the copy lacks, because the node does not report it
 }
 
 // NewFork returns the command fork.
@@ -57,7 +58,8 @@ and exits with 3. You can copy a halted chain.
 
 The manifest of the copy is written to .posnet/NAME.yaml. Some settings, such as
 the block interval, cannot be copied from a node. A comment in the file lists
-them. You can edit the file, and run it again with "posnet up -f FILE".`,
+them. The copy keeps its regions if they have the built-in round trips.
+You can edit the file, and run it again with "posnet up -f FILE".`,
 		Example: `  posnet fork ws://node.example:9000/ws
 
   # rehearse an upgrade: run the copy with another version of posnet
@@ -114,8 +116,8 @@ func (f *forkFlags) fork(cmd *cobra.Command, node endpoint.Endpoint) error {
 	if _, err := fmt.Fprintf(output.Escaping(cmd.ErrOrStderr()), "copied %s to %s\n", describeSnapshot(snapshot), f.files[0]); err != nil {
 		return err
 	}
-	if f.spec == nil {
-		fmt.Fprintln(cmd.ErrOrStderr(), "Warning:", unreportedSettings)
+	for _, text := range f.omissions {
+		fmt.Fprintln(cmd.ErrOrStderr(), "Warning:", text)
 	}
 
 	if f.binary != "" {
@@ -145,8 +147,9 @@ func (f *forkFlags) copyNetwork(cmd *cobra.Command, node endpoint.Endpoint) (*ge
 		return nil, nil, err
 	}
 	validators, validatorsErr := c.Validators(ctx, 0)
+	peers, peersErr := c.Peers(ctx)
 	status, err := c.Status(ctx)
-	if err = cmp.Or(validatorsErr, err); err != nil {
+	if err = cmp.Or(validatorsErr, peersErr, err); err != nil {
 		return nil, nil, err
 	}
 	var staking message.Staking
@@ -166,11 +169,19 @@ func (f *forkFlags) copyNetwork(cmd *cobra.Command, node endpoint.Endpoint) (*ge
 	}
 
 	n := forkManifest(f.name, g.Params, validators, status.BuilderRule)
-	if f.spec != nil {
-		n.Spec = *f.spec
-	} else if g.Params.Staking.Enabled() {
+	if g.Params.Staking.Enabled() {
 		copyStaking(&n.Spec, g.Params.Staking, staking.Validators)
 	}
+
+	switch {
+	case f.spec != nil:
+		n.Spec = *f.spec
+	case copyRegions(&n.Spec, status, peers):
+		f.omissions = []string{unreportedSettings}
+	default:
+		f.omissions = []string{unreportedSettings, unreportedRegions}
+	}
+
 	if err := f.features.applyTyped(&n.Spec); err != nil {
 		return nil, nil, err
 	}
