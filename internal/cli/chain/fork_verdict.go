@@ -19,6 +19,8 @@ type comparison struct {
 	exited     []string // nodes whose last process has ended because their peers have another chain
 	uncompared []string // online nodes, for lack of a response
 
+	withoutRegions []string // nodes whose programs do not know regions
+
 	validators []message.Validator // of the longest chain, if there is a fork
 }
 

@@ -86,6 +86,8 @@ func (r *report) readiness(now time.Time) string {
 	switch {
 	case r.forkErr != nil:
 		return "no, forked"
+	case r.regionsErr != nil:
+		return "no, regions ignored"
 	case r.unknownErr != nil && statusError(r.Status, now) == nil:
 		return "unknown"
 	}
@@ -94,7 +96,7 @@ func (r *report) readiness(now time.Time) string {
 
 // withComparison returns the report for programs. A node knows of no fork, so it calls itself ready in spite of one.
 func (r *report) withComparison() *report {
-	err := cmp.Or(r.forkErr, r.unknownErr)
+	err := cmp.Or(r.forkErr, r.regionsErr, r.unknownErr)
 	if err == nil {
 		return r
 	}

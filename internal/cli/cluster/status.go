@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -156,7 +157,15 @@ func warnOfResets(w io.Writer, networks []v1alpha1.PosNetwork, title titleFunc) 
 }
 
 func printValidators(w io.Writer, status *v1alpha1.PosNetworkStatus) {
-	fmt.Fprintln(w, "\nVALIDATOR\tSTAKE\tONLINE\tHEIGHT\tDRAWN\tWON\tMISSED\tVERSION\tHOST")
+	hasRegions := slices.ContainsFunc(status.ValidatorStatuses, func(v v1alpha1.ValidatorStatus) bool { return v.Region != "" })
+	withRegion := func(name, region string) string {
+		if !hasRegions {
+			return name
+		}
+		return name + "\t" + cmp.Or(region, "-")
+	}
+
+	fmt.Fprintf(w, "\n%s\tSTAKE\tONLINE\tHEIGHT\tDRAWN\tWON\tMISSED\tVERSION\tHOST\n", withRegion("VALIDATOR", "REGION"))
 
 	for _, v := range status.ValidatorStatuses {
 		stake := fmt.Sprint(v.EffectiveStake)
@@ -175,7 +184,8 @@ func printValidators(w io.Writer, status *v1alpha1.PosNetworkStatus) {
 			online = "?"
 		}
 
-		fmt.Fprintf(w, "%s\t%s\t%s\t%d\t%s\t%s\t%s\n", v.Name, stake, online, v.Height, draws, cmp.Or(v.Version, "-"), cmp.Or(v.Host, "-"))
+		fmt.Fprintf(w, "%s\t%s\t%s\t%d\t%s\t%s\t%s\n",
+			withRegion(v.Name, v.Region), stake, online, v.Height, draws, cmp.Or(v.Version, "-"), cmp.Or(v.Host, "-"))
 	}
 }
 

@@ -34,7 +34,8 @@ settings change nothing. A new stake is on the chain when the command returns,
 and counts two blocks later, or from the next epoch with staking.
 
 Validators are merged by name, so an unknown name adds one. --remove takes one
-out of the network.
+out of the network. If the validators have regions, a new one needs a region,
+too. To remove the regions, give each validator "region: null".
 
 If the change waits for blocks or for stopped validators, the command says what
 to run. Ctrl-C ends only the wait: the change stays pending.
