@@ -91,6 +91,9 @@ func (c Case) Manifests(t testing.TB) (before, after *v1alpha1.PosNetwork) {
 	if c.HasStaking {
 		before = merge(t, before, "staking: {}")
 	}
+	if slices.Contains(regionEdits, c.Edit) {
+		before = merge(t, before, placement)
+	}
 	if c.From != Initial {
 		before = merge(t, before, c.settings(c.From))
 	}

@@ -20,7 +20,9 @@ type Edit struct {
 const Initial = "initial"
 
 // All returns the edits. Each number changes by a small step, and by a hundredfold one if its limits allow that.
-func All() []Edit { return slices.Concat(validatorEdits, nodeEdits, controlEdits, clusterEdits) }
+func All() []Edit {
+	return slices.Concat(validatorEdits, nodeEdits, regionEdits, controlEdits, clusterEdits)
+}
 
 // validatorEdits change the chain.
 var validatorEdits = []Edit{
@@ -74,6 +76,17 @@ var nodeEdits = []Edit{
 	{"logLevel", Initial, "debug"},
 	{"pprof", Initial, "true"},
 }
+
+// regionEdits change the delays of messages. Their networks have the placement.
+var regionEdits = []Edit{
+	{"validators.region", Initial, "japan"},
+	{"regions", Initial, "[{name: europe, roundTrips: {us-east: 100ms}}]"},
+	{"regions", Initial, "[{name: europe, roundTrips: {us-east: 1s, europe: 1s}}]"},
+}
+
+// placement gives all validators a region, because one alone cannot get one.
+const placement = `validators: [
+  {name: alice, region: europe}, {name: bob, region: us-east}, {name: carol, region: europe}, {name: dave, region: us-east}]`
 
 // controlEdits change what the control loop may do.
 var controlEdits = []Edit{
