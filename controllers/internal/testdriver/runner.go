@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -47,8 +46,9 @@ type Runner struct {
 	APIReader client.Reader
 	Applier   *apply.Applier
 	Events    recorder.EventRecorder
-	Verdicts  *prometheus.CounterVec // by namespace, network and verdict
 
+	// CountVerdict is called once for each test that has run or was refused.
+	CountVerdict func(network client.ObjectKey, verdict v1alpha1.Verdict)
 	// ForbiddenLabels are keys of labels that an edit must not set on pods.
 	ForbiddenLabels []string
 	// LoadObjects returns the load generator of a test.
@@ -240,7 +240,7 @@ func (r *Runner) recordTestEvents(old, now *v1alpha1.PosTest) {
 	if now.Status.Verdict == "" {
 		return
 	}
-	r.Verdicts.WithLabelValues(now.Namespace, now.Spec.Network, string(now.Status.Verdict)).Inc()
+	r.CountVerdict(client.ObjectKey{Namespace: now.Namespace, Name: now.Spec.Network}, now.Status.Verdict)
 	eventType := corev1.EventTypeWarning
 	if now.Status.Verdict == v1alpha1.VerdictPassed {
 		eventType = corev1.EventTypeNormal
