@@ -10,10 +10,12 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	apitypes "k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/testkits/await"
 	testkube "github.com/posnet/posnet/internal/testkits/kubetest"
 )
@@ -85,6 +87,7 @@ func TestAdmissionPolicy(t *testing.T) {
 		probe.Name, probe.ResourceVersion = "probe", ""
 		return expectError(as.Create(t.Context(), probe, client.DryRunAll), "posnet.dev/network")
 	})
+	t.Run("tests and networks", func(t *testing.T) { checkDeletionOfTests(t, as, ns) })
 	if err := expectError(as.Delete(t.Context(), foreign), "posnet.dev/network"); err != nil {
 		t.Errorf("deleting a foreign object: %v", err)
 	}
@@ -141,5 +144,70 @@ func TestAdmissionPolicy(t *testing.T) {
 		if err := expectError(as.Create(t.Context(), set, client.DryRunAll), "the posnet operator may"); err != nil {
 			t.Errorf("a pod with %s: %v", name, err)
 		}
+	}
+}
+
+// checkDeletionOfTests checks that the operator can delete only the tests of experiments, also by way of an update.
+func checkDeletionOfTests(t *testing.T, operator client.Client, ns string) {
+	create := func(kind, metadata, spec string) client.Object {
+		o := &unstructured.Unstructured{}
+		text := "{apiVersion: posnet.dev/v1alpha1, kind: " + kind + ", metadata: {" + metadata + "}, spec: {" + spec + "}}"
+		if err := yaml.Unmarshal([]byte(text), &o.Object); err != nil {
+			t.Fatal(err)
+		}
+		o.SetNamespace(ns)
+		if err := testkube.Shared().Client.Create(t.Context(), o); err != nil {
+			t.Fatal(err)
+		}
+		return o
+	}
+
+	const (
+		label = "labels: {" + v1alpha1.LabelExperiment + ": study}"
+		owner = "ownerReferences: [{apiVersion: posnet.dev/v1alpha1, kind: PosTest, name: run, uid: one}]"
+	)
+	ordinary := create(v1alpha1.TestKind, "name: ordinary", "network: alpha")
+	run := create(v1alpha1.TestKind, "name: run, "+label, "network: run")
+	network := create(v1alpha1.Kind, "name: alpha", "validators: [{name: a, stake: 1}]")
+	temporary := create(v1alpha1.Kind, "name: run, "+label+", "+owner, "validators: [{name: a, stake: 1}]")
+
+	remove := func(o client.Object) error { return operator.Delete(t.Context(), o, client.DryRunAll) }
+	patch := func(o client.Object, metadata string) error {
+		text, err := yaml.YAMLToJSON([]byte("metadata: {" + metadata + "}"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return operator.Patch(t.Context(), o.DeepCopyObject().(client.Object), client.RawPatch(apitypes.MergePatchType, text), client.DryRunAll)
+	}
+
+	for name, err := range map[string]error{
+		"deleting the test of an experiment": remove(run),
+		"annotating it":                      patch(run, "annotations: {a: b}"),
+		"annotating its network":             patch(temporary, "annotations: {a: b}"),
+		"annotating another test":            patch(ordinary, "annotations: {a: b}"),
+		"annotating another network":         patch(network, "annotations: {a: b}"),
+	} {
+		if err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+
+	for name, err := range map[string]error{
+		"deleting another test":       remove(ordinary),
+		"deleting a network":          remove(temporary),
+		"labeling a test":             patch(ordinary, label),
+		"giving a test an owner":      patch(ordinary, owner),
+		"giving a network an owner":   patch(network, owner),
+		"replacing a network's owner": patch(temporary, strings.Replace(owner, "one", "two", 1)),
+	} {
+		if err := expectError(err, "the posnet operator may"); err != nil {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+
+	// The operator writes the status without the policy, so that must change no label.
+	labeling := client.RawPatch(apitypes.MergePatchType, []byte(`{"metadata": {"labels": {"`+v1alpha1.LabelExperiment+`": ""}}}`))
+	if err := operator.Status().Patch(t.Context(), ordinary, labeling); err != nil || len(ordinary.GetLabels()) > 0 {
+		t.Errorf("a patch of the status returns %v, and the labels %v", err, ordinary.GetLabels())
 	}
 }
