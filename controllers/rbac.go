@@ -15,6 +15,9 @@ package controllers
 // +kubebuilder:rbac:groups=posnet.dev,resources=posnetworks;postests,verbs=patch
 // +kubebuilder:rbac:groups=batch,resources=jobs,verbs=create;delete
 //
+// The tests of experiments expire:
+// +kubebuilder:rbac:groups=posnet.dev,resources=postests,verbs=delete
+//
 // Objects of a network:
 // +kubebuilder:rbac:groups="",resources=secrets;configmaps;persistentvolumeclaims;services;serviceaccounts,verbs=get;list;watch;create;patch;delete
 // +kubebuilder:rbac:groups=apps,resources=statefulsets,verbs=get;list;watch;create;patch;delete

@@ -87,7 +87,6 @@ rules:
   - posnet.dev
   resources:
   - posnetworks
-  - postests
   verbs:
   - get
   - list
@@ -116,6 +115,16 @@ rules:
   verbs:
   - get
   - list
+  - watch
+- apiGroups:
+  - posnet.dev
+  resources:
+  - postests
+  verbs:
+  - delete
+  - get
+  - list
+  - patch
   - watch
 ---
 apiVersion: rbac.authorization.k8s.io/v1

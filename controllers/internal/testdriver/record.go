@@ -55,16 +55,17 @@ func hasRecordedVerdict(u *unstructured.Unstructured) bool {
 	return err == nil && record.UID == u.GetUID() && status["verdict"] == string(record.Verdict)
 }
 
-// TrimFinished removes from a test for the cache what List does not need to skip it. Finished tests accumulate, and one
-// that was refused for its size is finished, too.
+// TrimFinished removes from a test for the cache what neither List nor package expiry reads. Finished tests accumulate,
+// and one that was refused for its size is finished, too.
 func TrimFinished(u *unstructured.Unstructured) {
 	if !hasRecordedVerdict(u) {
 		return
 	}
 
 	verdict, _, _ := unstructured.NestedString(u.Object, "status", "verdict")
+	completion, _, _ := unstructured.NestedString(u.Object, "status", "completionTime")
 	u.Object["spec"] = map[string]any{"network": testedNetwork(u)}
-	u.Object["status"] = map[string]any{"verdict": verdict}
+	u.Object["status"] = map[string]any{"verdict": verdict, "completionTime": completion}
 	u.SetAnnotations(map[string]string{annotationRun: u.GetAnnotations()[annotationRun]})
 }
 
