@@ -62,6 +62,9 @@ func (n *Network) Now() time.Duration { return n.w.now }
 // Height returns that of the newest block that any node has committed.
 func (n *Network) Height() uint64 { return n.w.reference.chain.Next().Height - 1 }
 
+// Head returns the height of the newest block that a node has committed.
+func (n *Network) Head(node int) uint64 { return n.w.nodes[node].head }
+
 // Start starts a node, or starts it again with its data, unless it runs.
 func (n *Network) Start(node int) { n.w.nodes[node].start() }
 
@@ -134,6 +137,10 @@ func (n *Network) Merge(node int, records ...*types.Record) (err error) {
 // OnCommit sets the function that is called for each new block of the chain. It must not call the
 // network.
 func (n *Network) OnCommit(f func(*types.Block)) { n.w.onCommit = f }
+
+// OnHead sets the function that is called whenever a node has committed blocks, with its new height. It must not call
+// the network.
+func (n *Network) OnHead(f func(node int, height uint64)) { n.w.onHead = f }
 
 // OnProcess sets the function that is called whenever a node starts or ends, for any reason. It must not change the
 // network.

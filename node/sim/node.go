@@ -133,6 +133,9 @@ func (n *node) run() {
 func (n *node) setHead(height uint64) {
 	n.head = height
 	n.w.updateProgress()
+	if n.w.onHead != nil {
+		n.w.onHead(n.index, height)
+	}
 }
 
 func (n *node) crash() {
