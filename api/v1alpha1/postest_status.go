@@ -199,6 +199,39 @@ type TestStepStatus struct {
 	// load is the load in this step.
 	// +optional
 	Load *TestLoadStatus `json:"load,omitempty"`
+
+	// latencyByRegion lists each region with a validator, if the test has a load.
+	// +optional
+	// +listType=atomic
+	LatencyByRegion []TestRegionLatency `json:"latencyByRegion,omitempty"`
+}
+
+// TestRegionLatency is the latency of the load as a client of a region's nodes sees it. It lasts from when a transfer
+// was due until the node that first got it has committed it.
+type TestRegionLatency struct {
+	// region is the name of the region.
+	Region string `json:"region"`
+
+	// committed is the number of transfers whose latency has ended in this step.
+	// +optional
+	Committed int64 `json:"committed,omitempty"`
+
+	// p50 is the median. Transfers that still wait count with their age, if that raises the value. It is absent if the
+	// region has no transfer.
+	// +optional
+	P50 metav1.Duration `json:"p50,omitzero"`
+
+	// p99 is the 99th percentile of the same.
+	// +optional
+	P99 metav1.Duration `json:"p99,omitzero"`
+
+	// p50IsLowerBound is true if p50 is the age of a transfer that still waits.
+	// +optional
+	P50IsLowerBound bool `json:"p50IsLowerBound,omitempty"`
+
+	// p99IsLowerBound is the same for p99.
+	// +optional
+	P99IsLowerBound bool `json:"p99IsLowerBound,omitempty"`
 }
 
 // TestLoadStatus describes the load in a step.
@@ -377,6 +410,14 @@ type TestLoadCounters struct {
 	// latencyBeforeStep is the same at the end of the previous step.
 	// +optional
 	LatencyBeforeStep []byte `json:"latencyBeforeStep,omitempty"`
+
+	// regions has the encoded histogram of each region.
+	// +optional
+	Regions map[string][]byte `json:"regions,omitempty"`
+
+	// regionsBeforeStep is the same when the current step began to count.
+	// +optional
+	RegionsBeforeStep map[string][]byte `json:"regionsBeforeStep,omitempty"`
 
 	// betweenSteps is the number of committed transfers that the next step without faults will count.
 	// +optional

@@ -51,12 +51,17 @@ func (h Histogram) percentile(percent int64) time.Duration {
 	return time.Duration(math.Pow(bucketGrowth, float64(bucket)) * float64(time.Millisecond)).Round(time.Microsecond)
 }
 
-func (h Histogram) bucketAt(percent int64) (bucket int, ok bool) {
-	var total, below int64
+func (h Histogram) count() (total int64) {
 	for _, n := range h {
 		total += n
 	}
+	return total
+}
 
+func (h Histogram) bucketAt(percent int64) (bucket int, ok bool) {
+	total := h.count()
+
+	var below int64
 	for i, n := range h {
 		below += n
 		if n > 0 && 100*below >= percent*total {

@@ -72,6 +72,7 @@ func (m loadMeter) measure(sample *v1alpha1.TestSample) {
 
 	s.Load.Waiting = totals.Due - totals.Committed
 	totals.setLatency(s.Load, seen.Load.LatencyBeforeStep)
+	m.measureRegions(totals)
 
 	var period v1alpha1.TestLoadStatus
 	totals.setLatency(&period, seen.Load.Latency)

@@ -115,6 +115,9 @@ type LoadTotals struct {
 
 	// Blocks are the newest ones with transfers, the oldest first.
 	Blocks []LoadBlock `json:",omitempty"`
+
+	// Regions has each region in which a node has been, up to MaxLoadRegions.
+	Regions map[string]RegionTotals `json:",omitempty"`
 }
 
 // Orders are what a driver must ensure until the next observation. After the test, they are zero: no

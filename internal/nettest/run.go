@@ -145,6 +145,7 @@ func (r *run) beginStep() {
 
 	if seen.Load != nil {
 		seen.Load.LatencyBeforeStep = seen.Load.Latency
+		seen.Load.RegionsBeforeStep = seen.Load.Regions
 	}
 	if err := next.validateWeights(r.Staking); err != nil {
 		r.finishStep(v1alpha1.VerdictError, err.Error())

@@ -25,6 +25,7 @@ func (n *network) startLoad(rate int) {
 		Seed: types.Hash(n.key("load", "").Public()),
 	})
 	n.OnCommit(n.accountForBlock)
+	n.OnHead(func(node int, height uint64) { n.load.OnNodeHeight(node, height, n.now()) })
 	n.scheduleLoad(maxSendInterval)
 }
 
@@ -52,14 +53,28 @@ func (n *network) scheduleLoad(delay time.Duration) {
 	})
 }
 
-// growLoad lets the generator use the nodes that an edit has added.
-func (n *network) growLoad() {
+// updateLoad lets the generator use the nodes that an edit has added, and reports their regions.
+func (n *network) updateLoad() {
 	if n.load == nil {
 		return
 	}
 
 	for _, planned := range n.planned.Nodes {
-		n.load.GrowNodes(n.index(planned.Name) + 1)
+		i := n.index(planned.Name)
+		n.load.GrowNodes(i + 1)
+		n.reportNode(i, n.Backend(i) != nil)
+	}
+}
+
+// reportNode passes the state of a node to the generator, if there is one.
+func (n *network) reportNode(i int, isUp bool) {
+	switch {
+	case n.load == nil:
+	case isUp:
+		n.load.OnNodeRegion(i, n.planned.Regions.Nodes[n.names[i]])
+		n.load.OnNodeHeight(i, n.Head(i), n.now())
+	default:
+		n.load.OnNodeDown(i)
 	}
 }
 

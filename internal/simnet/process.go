@@ -67,6 +67,7 @@ func (n *network) recordTransition(i int, isStart bool) {
 		n.load.Disconnect(r, n.now())
 	}
 	p.connections = nil
+	n.reportNode(i, isStart)
 }
 
 func (n *network) observeProcess(i int) nettest.Process {

@@ -857,6 +857,19 @@ spec:
                           previous step.
                         format: byte
                         type: string
+                      regions:
+                        additionalProperties:
+                          format: byte
+                          type: string
+                        description: regions has the encoded histogram of each region.
+                        type: object
+                      regionsBeforeStep:
+                        additionalProperties:
+                          format: byte
+                          type: string
+                        description: regionsBeforeStep is the same when the current
+                          step began to count.
+                        type: object
                       total:
                         description: total counts transfers since it started.
                         properties:
@@ -991,6 +1004,43 @@ spec:
                           took effect.
                         format: int64
                         type: integer
+                      latencyByRegion:
+                        description: latencyByRegion lists each region with a validator,
+                          if the test has a load.
+                        items:
+                          description: TestRegionLatency is the latency of the load
+                            as a client of a region's nodes sees it. It lasts from
+                            when a transfer was due until the node that first got
+                            it has committed it.
+                          properties:
+                            committed:
+                              description: committed is the number of transfers whose
+                                latency has ended in this step.
+                              format: int64
+                              type: integer
+                            p50:
+                              description: p50 is the median. Transfers that still
+                                wait count with their age, if that raises the value.
+                                It is absent if the region has no transfer.
+                              type: string
+                            p50IsLowerBound:
+                              description: p50IsLowerBound is true if p50 is the age
+                                of a transfer that still waits.
+                              type: boolean
+                            p99:
+                              description: p99 is the 99th percentile of the same.
+                              type: string
+                            p99IsLowerBound:
+                              description: p99IsLowerBound is the same for p99.
+                              type: boolean
+                            region:
+                              description: region is the name of the region.
+                              type: string
+                          required:
+                          - region
+                          type: object
+                        type: array
+                        x-kubernetes-list-type: atomic
                       load:
                         description: load is the load in this step.
                         properties:
@@ -1382,6 +1432,43 @@ spec:
                         took effect.
                       format: int64
                       type: integer
+                    latencyByRegion:
+                      description: latencyByRegion lists each region with a validator,
+                        if the test has a load.
+                      items:
+                        description: TestRegionLatency is the latency of the load
+                          as a client of a region's nodes sees it. It lasts from when
+                          a transfer was due until the node that first got it has
+                          committed it.
+                        properties:
+                          committed:
+                            description: committed is the number of transfers whose
+                              latency has ended in this step.
+                            format: int64
+                            type: integer
+                          p50:
+                            description: p50 is the median. Transfers that still wait
+                              count with their age, if that raises the value. It is
+                              absent if the region has no transfer.
+                            type: string
+                          p50IsLowerBound:
+                            description: p50IsLowerBound is true if p50 is the age
+                              of a transfer that still waits.
+                            type: boolean
+                          p99:
+                            description: p99 is the 99th percentile of the same.
+                            type: string
+                          p99IsLowerBound:
+                            description: p99IsLowerBound is the same for p99.
+                            type: boolean
+                          region:
+                            description: region is the name of the region.
+                            type: string
+                        required:
+                        - region
+                        type: object
+                      type: array
+                      x-kubernetes-list-type: atomic
                     load:
                       description: load is the load in this step.
                       properties:

@@ -2,9 +2,30 @@ package apiserver
 
 import (
 	"testing"
+	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 )
+
+// alice commits alone, so bob has a block with its transfer only after a whole round trip.
+func TestLatencyByRegionInACluster(t *testing.T) {
+	t.Parallel()
+	r := newTestEnv(t)
+	const validators = "  validators: [{name: alice, stake: 1000000, region: us-east}, {name: bob, stake: 1, region: australia}]\n"
+	r.apply("alpha", validators+activeBuilder)
+	r.awaitReady("alpha")
+
+	r.createTest("far", "  network: alpha\n  load: {rate: 20}\n  steps: [{name: one, for: 1h}]\n")
+	r.awaitTest("far", "both regions have a latency", func(s *v1alpha1.PosTestStatus) bool {
+		r.clock.Step(100 * time.Millisecond)
+		if len(s.Steps) == 0 || len(s.Steps[0].LatencyByRegion) != 2 {
+			return false
+		}
+
+		near, far := s.Steps[0].LatencyByRegion[0], s.Steps[0].LatencyByRegion[1]
+		return near.Committed > 0 && far.Committed > 0 && far.Region == "australia" && far.P50.Duration >= 201*time.Millisecond
+	})
+}
 
 // The network is ready only when its real nodes report the hash of the operator's regions.
 func TestRegionsChangeWithoutRestart(t *testing.T) {

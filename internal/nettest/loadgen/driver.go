@@ -64,7 +64,7 @@ type connection struct {
 func (d *driver) Start() {
 	ctx, cancel := context.WithCancel(context.Background())
 	d.cancel = cancel
-	d.connections = make([]connection, len(d.Nodes))
+	d.connections = make([]connection, max(len(d.Nodes), transfers.MaxSenders))
 	for range max(1, d.Pipelines) {
 		d.wake = append(d.wake, make(chan struct{}, 1))
 	}

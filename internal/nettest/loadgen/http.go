@@ -19,7 +19,8 @@ import (
 
 // maxResponseBytes limits a response. Tenants choose the image of the load generator.
 // The two histograms of the totals have up to 12 KiB each, and their blocks up to 24 KiB.
-const maxResponseBytes = 64 << 10
+// Those of a region have up to 5 KiB each, at the highest rate and with latencies of up to an hour.
+const maxResponseBytes = (64 + 10*nettest.MaxLoadRegions) << 10
 
 // maxHeaderBytes limits the headers of a response. The load generator sends about 100.
 const maxHeaderBytes = 16 << 10

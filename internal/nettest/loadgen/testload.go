@@ -99,7 +99,9 @@ func (l *Load) run(ctx context.Context, rate int) {
 	l.driver.Start()
 	l.mu.Unlock()
 
-	<-ctx.Done()
+	if awaitRegions(ctx, l.driver) {
+		l.watchNodes(ctx)
+	}
 	l.driver.Close()
 }
 

@@ -3,6 +3,7 @@ package transfers
 import (
 	"errors"
 	"fmt"
+	"iter"
 	"slices"
 	"sort"
 	"time"
@@ -63,6 +64,7 @@ func (g *Generator) Observe(stop bool, now time.Time) (*nettest.Load, error) {
 	s.isStopped = s.isStopped || stop
 
 	load := &nettest.Load{Totals: s.totalsWithUnsent(now)}
+	load.Totals.Regions = g.observeRegions(now)
 	for _, sender := range g.senders {
 		load.Pending += countBelow(sender.pending, s.required)
 
@@ -100,11 +102,21 @@ func (s *stats) totalsWithUnsent(now time.Time) *nettest.LoadTotals {
 	totals.Latency = slices.Clone(totals.Latency)
 	totals.Blocks = slices.Clone(totals.Blocks)
 
-	for number := totals.Sent; number < totals.Due; {
-		count := groupSize(number, totals.Due)
-		totals.Waiting.Add(now.Sub(s.dueTime(number)), count)
-		number += count
+	for first, count := range s.unsentGroups(now) {
+		totals.Waiting.Add(now.Sub(s.dueTime(first)), count)
 	}
 
 	return &totals
+}
+
+// unsentGroups yields the first number and the size of each group of the transfers that are due and not sent.
+func (s *stats) unsentGroups(now time.Time) iter.Seq2[int64, int64] {
+	return func(yield func(first, count int64) bool) {
+		due := s.dueCount(now)
+		for first := s.totals.Sent; first < due; first += groupSize(first, due) {
+			if !yield(first, groupSize(first, due)) {
+				return
+			}
+		}
+	}
 }

@@ -76,6 +76,7 @@ type transfer struct {
 	number                   int64 // in the order of sending
 	due, firstSent, lastSent time.Time
 	isCommitted              bool
+	height                   uint64     // of its block, if it is committed
 	accepted                 acceptance // of a Generator
 }
 
@@ -145,8 +146,10 @@ func (k *tracker) takeRetries(s *sender, limit int, now time.Time) (batch []*tra
 }
 
 // changeNode repeats all pending transfers at the next node: the last one may have lost them.
-func (k *tracker) changeNode(s *sender, now time.Time) {
-	s.node = (s.node + 1) % k.nodes
+func (k *tracker) changeNode(s *sender, now time.Time) { s.moveTo((s.node+1)%k.nodes, now) }
+
+func (s *sender) moveTo(node int, now time.Time) {
+	s.node = node
 	s.session++
 	s.nodeSince = now
 	s.retry = slices.Clone(s.pending) // sorted, and so a heap
@@ -192,6 +195,7 @@ func (k *tracker) commit(height uint64, records []*types.Record, onCommit func(*
 		t := a.pending[0]
 		a.pending = a.pending[1:]
 		t.isCommitted = true
+		t.height = height
 		k.committed++
 		onCommit(t)
 	}

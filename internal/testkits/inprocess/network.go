@@ -40,7 +40,8 @@ type Node struct {
 	Name    string
 	Config  *config.Config
 	Log     *Log
-	Clock   clock.Clock // from the next Start; nil: that of the system
+	Clock   clock.Clock  // from the next Start; nil: that of the system
+	File    *config.File // from the next Start; nil: the node reads no files
 	network *Network
 	keys    config.Keys
 }
@@ -86,7 +87,7 @@ func (v *Node) Start() {
 	defer cancel()
 	var err error
 	v.Node, err = node.Start(ctx, node.Options{
-		Genesis: v.network.Genesis, Config: v.Config, Keys: v.keys, Version: Version, Clock: v.Clock,
+		Genesis: v.network.Genesis, Config: v.Config, ConfigFile: v.File, Keys: v.keys, Version: Version, Clock: v.Clock,
 		Logger: slog.New(slog.NewJSONHandler(v.Log, &slog.HandlerOptions{Level: slog.LevelDebug})).With("node", v.Name),
 	})
 	if err != nil {

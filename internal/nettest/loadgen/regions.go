@@ -1,0 +1,113 @@
+package loadgen
+
+// This file reports the region and the height of each node to the generator of a test. The nodes are the only source
+// of their regions, so an edit needs no message to a running load.
+
+import (
+	"context"
+	"time"
+
+	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/basics/pause"
+	"github.com/posnet/posnet/internal/nodeaccess/failover"
+	"github.com/posnet/posnet/node/rpc/message"
+)
+
+const (
+	// regionInterval is how often a node is polled for its region, and dialed while it is down.
+	regionInterval = 500 * time.Millisecond
+	// heightBuffer is the number of heights that may wait to be processed. If it overflows, the next connection has the height.
+	heightBuffer = 256
+)
+
+func regionOf(s message.Status) string {
+	if s.Regions == nil {
+		return ""
+	}
+	return s.Regions.Own
+}
+
+// awaitRegions returns true as soon as the network has regions, or false when ctx ends. Until then, it polls a single node.
+func awaitRegions(ctx context.Context, d *driver) bool {
+	for {
+		if n, err := d.Dialer.DialBest(ctx, d.nodes(), client.Options{}, failover.Preference{}); err == nil {
+			hasRegion := false
+			pollRegion(ctx, n, func(region string) bool {
+				hasRegion = region != ""
+				return !hasRegion
+			})
+			if hasRegion {
+				return true
+			}
+		}
+
+		if !pause.For(ctx, regionInterval) {
+			return false
+		}
+	}
+}
+
+// pollRegion yields the region of a node until ctx ends or the node does not respond. It closes the connection.
+func pollRegion(ctx context.Context, n *failover.Node[*client.Client], yield func(region string) bool) {
+	defer n.Client.Close()
+
+	for status := n.Status; yield(regionOf(status)) && pause.For(ctx, regionInterval); {
+		limited, cancel := context.WithTimeout(ctx, requestTimeout)
+		next, err := n.Client.Status(limited)
+		cancel()
+		if err != nil {
+			return
+		}
+		status = next
+	}
+}
+
+// watchNodes watches all nodes, including those that are added, until ctx ends.
+func (l *Load) watchNodes(ctx context.Context) {
+	for watched := 0; ctx.Err() == nil; pause.For(ctx, newNodeInterval) {
+		for nodes := l.driver.nodes(); watched < len(nodes); watched++ {
+			node := watched
+			l.wg.Go(func() { l.watchNode(ctx, node, nodes[node]) })
+		}
+	}
+}
+
+// watchNode takes a node for down only if it cannot connect. A broken connection must not hide slow transfers.
+func (l *Load) watchNode(ctx context.Context, node int, address string) {
+	for ; ctx.Err() == nil; pause.For(ctx, regionInterval) {
+		n, err := l.driver.Dialer.Dial(ctx, address, client.Options{EventBuffer: heightBuffer})
+		if err != nil {
+			l.report(func() { l.generator.OnNodeDown(node) })
+			continue
+		}
+
+		l.wg.Go(func() { l.followHeights(ctx, node, n.Client) })
+		pollRegion(ctx, n, func(region string) bool {
+			l.report(func() { l.generator.OnNodeRegion(node, region) })
+			return true
+		})
+	}
+}
+
+// followHeights reports the heights of a node until its connection ends.
+func (l *Load) followHeights(ctx context.Context, node int, c *client.Client) {
+	defer c.Close()
+
+	winners, err := c.Subscribe(ctx, message.TopicWinners)
+	if err != nil {
+		return
+	}
+
+	l.report(func() { l.generator.OnNodeHeight(node, winners.Height, time.Now()) })
+	for event := range winners.Events {
+		l.report(func() { l.generator.OnNodeHeight(node, event.Winner.Height, time.Now()) })
+	}
+}
+
+// report calls the generator with the lock. Unlike driver.update, it does not wake the senders.
+func (l *Load) report(call func()) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	call()
+}
