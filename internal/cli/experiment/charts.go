@@ -107,20 +107,22 @@ func (e *Experiment) seriesOf(further Levels, x axis) (all []series) {
 	second := e.Factors[1:min(2, len(e.Factors))]
 
 	for i, levels := range Combine(second) {
-		s := series{Key: Key{Color: colors[i%len(colors)], Label: Describe(second, levels)}}
-		fixed := slices.Concat(levels, further)
-		for k := range e.Combinations {
-			if c := &e.Combinations[k]; slices.Equal(c.Levels[1:], fixed) {
-				s.combinations = append(s.combinations, c)
-			}
-		}
-
-		slices.SortFunc(s.combinations, func(a, b *Combination) int {
-			return cmp.Compare(x.positions[a.Levels[0]], x.positions[b.Levels[0]])
-		})
-		all = append(all, s)
+		key := Key{Color: colors[i%len(colors)], Label: Describe(second, levels)}
+		all = append(all, series{key, e.combinationsWith(slices.Concat(levels, further), x)})
 	}
 
+	return all
+}
+
+// combinationsWith returns those with these values of all factors but the first, from left to right.
+func (e *Experiment) combinationsWith(fixed Levels, x axis) (all []*Combination) {
+	for i := range e.Combinations {
+		if c := &e.Combinations[i]; slices.Equal(c.Levels[1:], fixed) {
+			all = append(all, c)
+		}
+	}
+
+	slices.SortFunc(all, func(a, b *Combination) int { return cmp.Compare(x.positions[a.Levels[0]], x.positions[b.Levels[0]]) })
 	return all
 }
 
@@ -214,15 +216,9 @@ func (d drawing) constant(m measure) (text string, isConstant bool) {
 
 // draw returns the chart of a measure. The values that it should have, if there are any, appear as crosses.
 func (d drawing) draw(m measure, expected ...measure) *plot.Chart {
-	c := newChart()
-	c.XMin, c.XMax = d.x.low, d.x.high
-	c.YMin, c.YMax = d.limits(append(expected, m))
-	c.Title(m.title)
-	c.Grid()
-	c.AxisWith(printable.Truncate(d.x.label, maxLabelBytes), d.x.ticks)
-
+	c := d.drawAxes(m.title, append(expected, m))
 	for i, s := range d.lines {
-		c.Left = plotLeft + lineOffset*(float64(i)-float64(len(d.lines)-1)/2)
+		c.Left = shiftedLeft(i, len(d.lines))
 		drawSeries(c, s.Color, d.marks(m, s))
 		for _, other := range expected {
 			for _, mark := range d.marks(other, s) {
@@ -230,6 +226,23 @@ func (d drawing) draw(m measure, expected ...measure) *plot.Chart {
 			}
 		}
 	}
+
+	return c
+}
+
+// shiftedLeft returns the left edge for one of some lines. See lineOffset.
+func shiftedLeft(line, lines int) float64 {
+	return plotLeft + lineOffset*(float64(line)-float64(lines-1)/2)
+}
+
+// drawAxes returns an empty chart with room for some measures.
+func (d drawing) drawAxes(title string, measures []measure) *plot.Chart {
+	c := newChart()
+	c.XMin, c.XMax = d.x.low, d.x.high
+	c.YMin, c.YMax = d.limits(measures)
+	c.Title(title)
+	c.Grid()
+	c.AxisWith(printable.Truncate(d.x.label, maxLabelBytes), d.x.ticks)
 
 	return c
 }

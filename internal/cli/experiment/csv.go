@@ -54,6 +54,7 @@ func columns(factors []Factor, rows []Row) []column {
 		loadColumn("p99Seconds", func(l *Load) any { return latencyCell(l.P99Seconds) }),
 		loadColumn("p99IsLowerBound", func(l *Load) any { return l.P99IsLowerBound }),
 	)
+	all = append(all, regionColumns(rows)...)
 	all = append(all, measureColumns(rows)...)
 	all = append(all, validatorColumns("stake", rows, func(r Row) map[string]int64 { return r.Stake })...)
 	all = append(all, validatorColumns("won", rows, func(r Row) map[string]int64 { return r.Won })...)

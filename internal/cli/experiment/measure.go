@@ -21,6 +21,7 @@ type measure struct {
 	isShare       bool
 	isCount       bool // it grows with the length of a step
 	isOwn         bool // it is an entry of spec.measures
+	isOptional    bool // a table counts the runs that have a value, unless all have one
 	of            func(*Combination, Row) (sample, bool)
 }
 

@@ -19,7 +19,7 @@ const (
 
 // ownMeasure returns an entry of spec.measures.
 func ownMeasure(name string, rows []Row) measure {
-	m := measure{header: name, title: name, isOwn: true, of: func(_ *Combination, r Row) (sample, bool) {
+	m := measure{header: name, title: name, isOwn: true, isOptional: true, of: func(_ *Combination, r Row) (sample, bool) {
 		value, exists := r.Measures[name]
 		return sample{value: value}, exists
 	}}

@@ -33,6 +33,9 @@ type Row struct {
 
 	Load *Load `json:"load,omitempty"`
 
+	// LatencyByRegion has an entry for each region with a validator.
+	LatencyByRegion map[string]RegionLatency `json:"latencyByRegion,omitempty"`
+
 	// Measures are the results of spec.measures. One that had an error is absent.
 	Measures map[string]float64 `json:"measures,omitempty"`
 
@@ -43,6 +46,7 @@ type Row struct {
 	isFinal      bool // it is posnet's own last step
 	hasFaults    bool
 	measureNames []string // all of spec.measures, sorted
+	regions      []string // the keys of LatencyByRegion, in the order of the network's spec
 }
 
 // Load counts the transfers of the load in a step. The latencies are absent if none was measured.
@@ -116,6 +120,8 @@ func (r *Row) setNumbers(s *v1alpha1.TestStepStatus) {
 	if rate, isKnown := nettest.CommittedPerSecond(s); isKnown {
 		r.Load.PerSecond = &rate
 	}
+
+	r.setRegions(s.LatencyByRegion)
 
 	r.Measures = map[string]float64{}
 	for name, text := range s.Measures {

@@ -11,6 +11,8 @@ import (
 // lowerBoundMark precedes a latency that is the age of a waiting transfer.
 const lowerBoundMark = ">="
 
+const lowerBoundLegend = lowerBoundMark + " marks a lower bound: the age of transfers that still wait."
+
 // noValue fills the cell of a measure that no run has.
 const noValue = "-"
 
@@ -36,7 +38,7 @@ type Failure struct{ Text, Replay string }
 
 // Tables returns those that have lines.
 func (e *Experiment) Tables() []Table {
-	all := []Table{e.Table(), e.Wins(), e.Baseline(), e.SustainedRates()}
+	all := slices.Concat([]Table{e.Table()}, e.RegionTables(), []Table{e.Wins(), e.Baseline(), e.SustainedRates()})
 
 	return slices.DeleteFunc(all, func(t Table) bool { return len(t.Lines) == 0 })
 }
@@ -60,7 +62,7 @@ func (e *Experiment) Table() Table {
 		t.Legend = append(t.Legend, "Each number is the median of the runs, with their range in parentheses.")
 	}
 	if t.hasLowerBound(len(measures)) {
-		t.Legend = append(t.Legend, lowerBoundMark+" marks a lower bound: the age of transfers that still wait.")
+		t.Legend = append(t.Legend, lowerBoundLegend)
 	}
 	return t
 }
@@ -150,7 +152,7 @@ func (c *Combination) cell(m measure, step int) string {
 	}
 
 	// The runs without a value can be the extreme ones, as after a division by zero.
-	if runs := len(c.rowsOf(step)); m.isOwn && s.count < runs {
+	if runs := len(c.rowsOf(step)); m.isOptional && s.count < runs {
 		text += fmt.Sprintf(" in %d of %d", s.count, runs)
 	}
 	return text

@@ -3,6 +3,7 @@ package testreport
 import (
 	"fmt"
 	"html/template"
+	"slices"
 
 	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/cli/experiment"
@@ -97,14 +98,16 @@ type tableView struct {
 
 func newExperimentView(e *experiment.Experiment) *experimentView {
 	v := &experimentView{}
-	v.Panels, v.OmittedPanels = e.Panels()
-	v.Panels = append(e.SaturationPanels(), v.Panels...)
+	panels, omitted := e.Panels()
+	regionPanels, omittedOfRegions := e.RegionPanels()
+	v.Panels = slices.Concat(e.SaturationPanels(), panels, regionPanels)
+	v.OmittedPanels = omitted + omittedOfRegions
 
 	for _, t := range e.Tables() {
 		shown := min(len(t.Lines), maxTableLines)
-		omitted := len(t.Lines) - shown
+		omittedLines := len(t.Lines) - shown
 		t.Lines = t.Lines[:shown]
-		v.Tables = append(v.Tables, tableView{Table: t, OmittedLines: omitted})
+		v.Tables = append(v.Tables, tableView{Table: t, OmittedLines: omittedLines})
 	}
 	return v
 }

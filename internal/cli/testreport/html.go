@@ -57,6 +57,7 @@ func HTML(runs []*Run) ([]byte, error) {
 		"duration": formatDuration, "heights": describeHeights, "load": describeLoad, "withPool": withPool,
 		"join": strings.Join, "fitSpec": limit(maxSpecBytes), "fitText": limit(maxTextBytes),
 		"fitLine": limit(2 * maxLineBytes), "svg": inlineSVG, "failedRounds": describeFailedRounds, "measures": newMeasureTable,
+		"regions": newRegionChart,
 	}).Parse(pageTemplate)
 	if err != nil {
 		return nil, err

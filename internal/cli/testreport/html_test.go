@@ -92,6 +92,13 @@ func TestLargestPageIsBelow2MB(t *testing.T) {
 		})
 	}
 
+	regions := make([]v1alpha1.TestRegionLatency, 38)
+	for i := range regions {
+		l := &regions[i]
+		l.Region = fmt.Sprintf("region-%017d", i)
+		l.P50.Duration, l.P99.Duration = 1234*time.Millisecond, 5678*time.Millisecond
+	}
+
 	for i := range 50 {
 		name := fmt.Sprint(i, text(62))
 		test.Spec.Steps = append(test.Spec.Steps, v1alpha1.TestStep{
@@ -103,7 +110,7 @@ func TestLargestPageIsBelow2MB(t *testing.T) {
 		from, to := 100*min(i, 35)+max(0, i-35), 100*min(i+1, 35)+max(0, i+1-35)
 		s.Steps = append(s.Steps, v1alpha1.TestStepStatus{
 			Name: name, Verdict: v1alpha1.VerdictPassed, Message: text(1024),
-			RequestTime: *at(from), StartTime: at(from), EndTime: at(to),
+			RequestTime: *at(from), StartTime: at(from), EndTime: at(to), LatencyByRegion: regions,
 		})
 		for range len(testfault.Kinds) + 6 {
 			s.Checks = append(s.Checks, v1alpha1.TestCheck{

@@ -27,8 +27,7 @@ func newMeasureTable(t *v1alpha1.PosTest) measureTable {
 		m.Header = append(m.Header, name)
 	}
 
-	ownSteps := max(1, len(t.Spec.Steps)) // a test without steps gets one
-	for _, s := range t.Status.Steps[:min(ownSteps, len(t.Status.Steps))] {
+	for _, s := range ownSteps(t) {
 		row := []any{s.Name}
 		for _, name := range names {
 			row = append(row, formatMeasure(s.Measures[name]))
@@ -36,6 +35,13 @@ func newMeasureTable(t *v1alpha1.PosTest) measureTable {
 		m.Rows = append(m.Rows, row)
 	}
 	return m
+}
+
+// ownSteps returns the steps that have begun, without the final check.
+func ownSteps(t *v1alpha1.PosTest) []v1alpha1.TestStepStatus {
+	count := max(1, len(t.Spec.Steps)) // a test without steps gets one
+
+	return t.Status.Steps[:min(count, len(t.Status.Steps))]
 }
 
 func (m measureTable) lines() []string { return table(append([]any{"STEP"}, m.Header...), m.Rows) }

@@ -208,7 +208,7 @@ func summary(r *Run, withDetails bool) []string {
 
 func tables(r *Run, withDetails bool) []string {
 	s := &r.Test.Status
-	lines := append(checkTable(s), newMeasureTable(r.Test).lines()...)
+	lines := slices.Concat(checkTable(s), newMeasureTable(r.Test).lines(), regionTables(r.Test))
 	if withDetails {
 		lines = append(lines, nodeTable(s.Nodes)...)
 	}
