@@ -5,8 +5,12 @@ import (
 	"slices"
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/basics/quorum"
+	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/internal/nettest/testfault"
 )
 
@@ -98,6 +102,8 @@ func (w voteWatch) describeSilent() string {
 		newest = max(newest, n.VoteHeight)
 	}
 
+	newest -= w.blocksInTransit()
+
 	current, _ := w.step()
 	for _, n := range w.status.Nodes {
 		isSilent := n.VoteHeight == 0 && newest > 0 || n.VoteHeight+minSilentBlocks <= newest
@@ -106,6 +112,15 @@ func (w voteWatch) describeSilent() string {
 		}
 	}
 	return ""
+}
+
+// blocksInTransit returns how many blocks a near quorum can commit while the votes of a distant validator travel. These take two
+// round trips if it must first fetch the block's records.
+func (w voteWatch) blocksInTransit() int64 {
+	spec := &w.Network.Spec
+	interval := max(ptr.Deref(spec.Consensus.MinBlockInterval, metav1.Duration{}).Duration, time.Millisecond)
+
+	return int64(2 * topology.Regions(spec).LongestRoundTrip() / interval)
 }
 
 func (s *step) hasFaultOf(node string) bool {

@@ -67,7 +67,18 @@ func TestVotesOnAnIdleChainAreJudgedByTenEarlierBlocks(t *testing.T) {
 func TestVotesRevealASilentValidator(t *testing.T) {
 	const silent = "no peer has received a prevote and a precommit of dave for a block"
 
+	// Two round trips between europe and us-east are 17 blocks.
+	distant := func() viewFixture {
+		return viewOf("").minInterval(10 * time.Millisecond).with(func(f viewFixture) {
+			for i, region := range []string{"europe", "europe", "europe", "us-east"} {
+				f.Network.Spec.Validators[i].Region = region
+			}
+		})
+	}
+
 	viewCases[string]{
+		{"its votes are in transit", distant().votes(50, 50, 50, 24), ""},
+		{"they should have arrived", distant().votes(50, 50, 50, 23), silent + " after height 23"},
 		{"nine blocks behind", viewOf("").votes(20, 20, 20, 11), ""},
 		{"ten blocks behind", viewOf("").votes(20, 20, 20, 10), silent + " after height 10"},
 		{"no vote at all", viewOf("").votes(1, 1, 1, 0), silent},
