@@ -237,7 +237,8 @@ type Validator struct {
 	Guests         int             `json:"guests"`         // number of its guests in the draw
 
 	// VoteHeight is the newest height at which this node has received its prevote and its precommit for a block. It is
-	// absent for the node itself, and without such votes for the 14 newest blocks.
+	// absent for the node itself, and without such votes for the 14 newest blocks. With regions, the blocks of the
+	// last two round trips count, too.
 	VoteHeight uint64 `json:"voteHeight,omitempty"`
 
 	// Region is its current region, also in a response for an earlier height. It is absent in a network without regions.

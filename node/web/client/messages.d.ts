@@ -1224,7 +1224,8 @@ export interface ValidatorStatus {
   /** number of its guests in the draw */
   guests: number;
   /** VoteHeight is the newest height at which this node has received its prevote and its precommit for a block. It is
-   * absent for the node itself, and without such votes for the 14 newest blocks. */
+   * absent for the node itself, and without such votes for the 14 newest blocks. With regions, the blocks of the
+   * last two round trips count, too. */
   voteHeight?: number;
   /** Region is its current region, also in a response for an earlier height. It is absent in a network without regions. */
   region?: string;
