@@ -45,11 +45,20 @@ func TestNetworkTestCommands(t *testing.T) {
 	}
 }
 
-// TestExperiments runs the commands of experiments.md. A seed determines each number, so the tables must be exact.
 func TestExperiments(t *testing.T) {
 	t.Parallel()
+	runExperiments(t, docsDir+"experiments.md")
+}
 
-	const page = docsDir + "experiments.md"
+func TestRegions(t *testing.T) {
+	t.Parallel()
+	runExperiments(t, docsDir+"regions.md")
+}
+
+// runExperiments runs the commands of a page. A seed determines each number, so the tables must be exact.
+func runExperiments(t *testing.T, page string) {
+	t.Helper()
+
 	text := strings.ReplaceAll(readText(t, page), " \\\n   ", "")
 	s := &shell{t: t, program: buildPosnet(t), dir: t.TempDir()}
 	for _, example := range words(yamlBlock, text) {
