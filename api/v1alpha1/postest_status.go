@@ -158,6 +158,11 @@ type TestStepStatus struct {
 	// +optional
 	MaxBlockTime metav1.Duration `json:"maxBlockTime,omitzero"`
 
+	// stake is the effective stake of each node at the end of the step, or now while it runs.
+	// +optional
+	// +mapType=atomic
+	Stake map[string]int64 `json:"stake,omitempty"`
+
 	// won is the number of blocks that each validator won.
 	// +optional
 	Won map[string]int64 `json:"won,omitempty"`

@@ -71,6 +71,16 @@ func (t nodeTable) update() {
 	}
 }
 
+// recordStakes copies the stakes into the current step, because an edit or a delegation can change them in the next one.
+func (t nodeTable) recordStakes() {
+	_, s := t.step()
+
+	s.Stake = make(map[string]int64, len(t.status.Nodes))
+	for _, n := range t.status.Nodes {
+		s.Stake[n.Name] = n.Stake
+	}
+}
+
 // observeCatchUp restarts the test's own time limits if a node has replayed blocks since the table was
 // updated. Only the blocks from before the step count, so that a node which is slower than the chain still fails.
 func (t nodeTable) observeCatchUp() {

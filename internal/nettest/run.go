@@ -170,6 +170,7 @@ func (r *run) updateStep() {
 	lostBlocks := invariants{r.view}.findLostBlocks()
 	processes, exits := processWatch{r.view}.observe() // needs the table of the previous observation
 	nodeTable{r.view}.update()
+	nodeTable{r.view}.recordStakes()
 	nodeTable{r.view}.measureLag()
 	voteWatch{r.view}.observe()
 

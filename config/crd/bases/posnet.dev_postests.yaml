@@ -1146,6 +1146,14 @@ spec:
                           requested.
                         format: date-time
                         type: string
+                      stake:
+                        additionalProperties:
+                          format: int64
+                          type: integer
+                        description: stake is the effective stake of each node at
+                          the end of the step, or now while it runs.
+                        type: object
+                        x-kubernetes-map-type: atomic
                       startTime:
                         description: startTime is when the faults of the step had
                           taken effect.
@@ -1572,6 +1580,14 @@ spec:
                         requested.
                       format: date-time
                       type: string
+                    stake:
+                      additionalProperties:
+                        format: int64
+                        type: integer
+                      description: stake is the effective stake of each node at the
+                        end of the step, or now while it runs.
+                      type: object
+                      x-kubernetes-map-type: atomic
                     startTime:
                       description: startTime is when the faults of the step had taken
                         effect.
