@@ -1,6 +1,7 @@
 package v1alpha1
 
 import (
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 )
@@ -98,6 +99,17 @@ type TestLoad struct {
 	// +kubebuilder:validation:Minimum=1
 	// +kubebuilder:validation:Maximum=10000
 	Rate int32 `json:"rate"`
+
+	// image of the load generator's pod. The default is spec.image of the network. It has no effect on a laptop.
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=512
+	Image string `json:"image,omitempty"`
+
+	// resources of the load generator's container. The default is spec.template.resources of the network. With {}, it requests
+	// 25m of CPU and 64Mi of memory. It has no effect on a laptop.
+	// +optional
+	Resources *corev1.ResourceRequirements `json:"resources,omitempty"`
 }
 
 // TestStep is a state of the network, and what must hold in it. Faults end with the step, unless the

@@ -1,6 +1,7 @@
 package resources
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 	"strconv"
@@ -31,8 +32,8 @@ const maxLoadNodes = 200
 // LoadName returns the name of the objects of a test's load generator.
 func LoadName(test string) string { return test + "-load" }
 
-// Load returns the Job that generates the load of a test with the image of the nodes, and its
-// NetworkPolicy. image is used if the network has none.
+// Load returns the Job that generates the load of a test and its NetworkPolicy. image is used if neither the test
+// nor the network has one.
 func Load(n *v1alpha1.PosNetwork, t *v1alpha1.PosTest, image string) []Object {
 	labels := NetworkLabels(n.Name)
 	labels[LabelComponent], labels[LabelTest] = "load", t.Name
@@ -86,7 +87,7 @@ func loadPod(n *v1alpha1.PosNetwork, t *v1alpha1.PosTest, image string) corev1.P
 	for _, v := range loadNodes(n, t) {
 		command = append(command, NodeAddress(n, v))
 	}
-	c := container(n, "load", image, command...)
+	c := container(withLoadSettings(n, t.Spec.Load), "load", image, command...)
 	c.Ports = []corev1.ContainerPort{containerPort(portNameAPI, PortAPI)}
 	spec := podSpec(n, c, 1)
 	spec.RestartPolicy = corev1.RestartPolicyNever // the accounts are in memory
@@ -95,4 +96,13 @@ func loadPod(n *v1alpha1.PosNetwork, t *v1alpha1.PosTest, image string) corev1.P
 		spec.Affinity = &corev1.Affinity{NodeAffinity: a.NodeAffinity}
 	}
 	return spec
+}
+
+// withLoadSettings returns the network as the load generator sees it: with its own image and resources.
+func withLoadSettings(n *v1alpha1.PosNetwork, load *v1alpha1.TestLoad) *v1alpha1.PosNetwork {
+	own := *n
+	own.Spec.Image = cmp.Or(load.Image, n.Spec.Image)
+	own.Spec.Template.Resources = ptr.Deref(load.Resources, n.Spec.Template.Resources)
+
+	return &own
 }

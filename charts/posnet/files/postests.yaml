@@ -72,12 +72,81 @@ spec:
                 description: load sends transfers from the first step until the last
                   one has ended.
                 properties:
+                  image:
+                    description: image of the load generator's pod. The default is
+                      spec.image of the network. It has no effect on a laptop.
+                    maxLength: 512
+                    minLength: 1
+                    type: string
                   rate:
                     description: rate is the number of transfers per second.
                     format: int32
                     maximum: 10000
                     minimum: 1
                     type: integer
+                  resources:
+                    description: resources of the load generator's container. The
+                      default is spec.template.resources of the network. With {},
+                      it requests 25m of CPU and 64Mi of memory. It has no effect
+                      on a laptop.
+                    properties:
+                      claims:
+                        description: |-
+                          Claims lists the names of resources, defined in spec.resourceClaims, that are used by this container.
+
+                          This field depends on the DynamicResourceAllocation feature gate.
+
+                          This field is immutable. It can only be set for containers.
+                        items:
+                          description: ResourceClaim references one entry in PodSpec.ResourceClaims.
+                          properties:
+                            name:
+                              description: Name must match the name of one entry in
+                                pod.spec.resourceClaims of the Pod where this field
+                                is used. It makes that resource available inside a
+                                container.
+                              type: string
+                            request:
+                              description: Request is the name chosen for a request
+                                in the referenced claim. If empty, everything from
+                                the claim is made available, otherwise only the result
+                                of this request.
+                              type: string
+                          required:
+                          - name
+                          type: object
+                        type: array
+                        x-kubernetes-list-map-keys:
+                        - name
+                        x-kubernetes-list-type: map
+                      limits:
+                        additionalProperties:
+                          not:
+                            maxLength: 0
+                            maximum: 0
+                            minLength: 1
+                            minimum: 1
+                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
+                          x-kubernetes-preserve-unknown-fields: true
+                        description: 'Limits describes the maximum amount of compute
+                          resources allowed. More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/'
+                        type: object
+                      requests:
+                        additionalProperties:
+                          not:
+                            maxLength: 0
+                            maximum: 0
+                            minLength: 1
+                            minimum: 1
+                          pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
+                          x-kubernetes-preserve-unknown-fields: true
+                        description: 'Requests describes the minimum amount of compute
+                          resources required. If Requests is omitted for a container,
+                          it defaults to Limits if that is explicitly specified, otherwise
+                          to an implementation-defined value. Requests cannot exceed
+                          Limits. More info: https://kubernetes.io/docs/concepts/configuration/manage-resources-containers/'
+                        type: object
+                    type: object
                 required:
                 - rate
                 type: object

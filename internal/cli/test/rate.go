@@ -1,6 +1,8 @@
 package test
 
 import (
+	"cmp"
+
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/usage"
 )
@@ -21,9 +23,10 @@ func (f *testFlags) checkRate() error {
 	return nil
 }
 
-// applyRate replaces the load of a test with that of --rate.
+// applyRate gives a test a load with the rate of --rate.
 func (f *testFlags) applyRate(t *v1alpha1.PosTest) {
 	if f.hasRateFlag {
-		t.Spec.Load = &v1alpha1.TestLoad{Rate: int32(f.rate)}
+		t.Spec.Load = cmp.Or(t.Spec.Load, &v1alpha1.TestLoad{})
+		t.Spec.Load.Rate = int32(f.rate)
 	}
 }
