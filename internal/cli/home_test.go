@@ -14,7 +14,7 @@ func TestPathFlagsExpandHome(t *testing.T) {
 		usage.Prepare(root)
 
 		flagtest.CheckHomePaths(t, root, "account", "allowed-hosts", "context", "cursor", "data", "from", "host", "image", "kind", "lang",
-			"log-level", "name", "namespace", "network", "output", "ready-line", "remove", "sample", "spec", "step", "to", "trust", "until",
-			"url", "validator", "vary")
+			"load", "log-level", "name", "namespace", "network", "output", "ready-line", "remove", "sample", "spec", "step", "to",
+			"trust", "until", "url", "validator", "vary")
 	}
 }

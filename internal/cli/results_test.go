@@ -29,21 +29,23 @@ func TestCommandsDeclareResults(t *testing.T) {
 func TestOnlyFormatEncodesResults(t *testing.T) {
 	encoding := regexp.MustCompile(`\bjson\.(Marshal|MarshalIndent|NewEncoder)\(`)
 	otherUses := map[string]string{
-		"test/effect.go":           "the inputs of a run, to hash them",
-		"local/up_command.go":      "a variable for the helpers of the command",
-		"chain/proof.go":           "a file",
-		"chain/requests.go":        "a request",
-		"cluster/cluster.go":       "a request",
-		"cluster/edit.go":          "a request",
-		"cluster/fault.go":         "a request",
-		"cluster/fork.go":          "a request",
-		"cluster/mine.go":          "a request",
-		"cluster/nettest_apply.go": "a request",
-		"cluster/reset.go":         "a request",
-		"local/snapshot.go":        "MarshalJSON of a declared result",
-		"shrink/changes.go":        "a manifest",
-		"shrink/fields.go":         "a manifest",
-		"test/builtin.go":          "a manifest",
+		"test/effect.go":            "the inputs of a run, to hash them",
+		"local/up_command.go":       "a variable for the helpers of the command",
+		"chain/proof.go":            "a file",
+		"chain/requests.go":         "a request",
+		"cluster/cluster.go":        "a request",
+		"cluster/edit.go":           "a request",
+		"cluster/experiment_run.go": "a request",
+		"test/generator.go":         "the value of a flag",
+		"cluster/fault.go":          "a request",
+		"cluster/fork.go":           "a request",
+		"cluster/mine.go":           "a request",
+		"cluster/nettest_apply.go":  "a request",
+		"cluster/reset.go":          "a request",
+		"local/snapshot.go":         "MarshalJSON of a declared result",
+		"shrink/changes.go":         "a manifest",
+		"shrink/fields.go":          "a manifest",
+		"test/builtin.go":           "a manifest",
 	}
 
 	top, _ := filepath.Glob("*.go") // the patterns are valid

@@ -16,6 +16,23 @@ import (
 // EditSteps replaces fields in the steps of a test, and validates the result like a file. Each path begins with the
 // name of a step, as in slow.delay.by. Unlike Merge, it replaces a list or an object as a whole, and null removes one.
 func EditSteps(t *v1alpha1.PosTest, settings []Setting) error {
+	return editTest(t, settings, func(s Setting, spec *yaml.Node) error { return s.replaceIn(fieldValue(spec, "steps"), t.Spec.Steps) })
+}
+
+// EditLoad is like EditSteps for the fields of spec.load.
+func EditLoad(t *v1alpha1.PosTest, settings []Setting) error {
+	field := loadTestSchema().Properties["spec"].Properties["load"]
+
+	return editTest(t, settings, func(s Setting, spec *yaml.Node) error {
+		target, err := location{fieldValue(spec, "load"), field, "load"}.find(s.Path, existingItem)
+		if err != nil {
+			return err
+		}
+		return s.writeTo(target)
+	})
+}
+
+func editTest(t *v1alpha1.PosTest, settings []Setting, apply func(s Setting, spec *yaml.Node) error) error {
 	spec, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&t.Spec)
 	if err != nil {
 		return err
@@ -30,7 +47,7 @@ func EditSteps(t *v1alpha1.PosTest, settings []Setting) error {
 	}
 
 	for _, s := range settings {
-		if err := s.replaceIn(fieldValue(fieldValue(root, "spec"), "steps"), t.Spec.Steps); err != nil {
+		if err := apply(s, fieldValue(root, "spec")); err != nil {
 			return err
 		}
 	}

@@ -28,7 +28,7 @@ const (
 
 // testCommand is kubectl posnet test.
 type testCommand struct {
-	test.Flags
+	test.ClusterFlags
 	cluster *cluster
 	timeout time.Duration // 0: it follows from the steps
 }
@@ -47,6 +47,11 @@ runs only once. To repeat it, change its name or delete it first.
 COMMAND runs on this host, and reaches the nodes through forwarded ports. With
 --repeat, the test is deleted and created again for each run.
 
+With --vary or --runs, the command runs an experiment, and applies no object of
+the files. Each run gets a temporary network with the spec from the files, which
+admits no client and is deleted afterwards. A table compares the results.
+See "posnet manual cluster-experiments".
+
 The exit code is 0 if all tests passed, 1 if one failed, and 3 if one could not
 run.
 
@@ -58,7 +63,10 @@ the test within two minutes.`,
 
   # run your own tests under faults
   posnet init application
-  kubectl posnet test -f application.yaml --repeat -- pytest`,
+  kubectl posnet test -f application.yaml --repeat -- pytest
+
+  # find out whether a new image is slower
+  kubectl posnet test -f study.yaml --vary image=node:old,node:new --runs 6 --baseline`,
 		RunE: func(cmd *cobra.Command, _ []string) error { return f.Run(cmd, f.runTests) },
 
 		ValidArgsFunction: usage.CompleteCommand,
@@ -83,7 +91,16 @@ func (f *testCommand) runTests(cmd *cobra.Command) ([]*testreport.Run, error) {
 		ctx, cancel = withVerdictTimeout(ctx, f.timeout)
 		defer cancel()
 	}
-	if err := cmp.Or(f.Check(cmd), f.FindCommand()); err != nil {
+	if err := f.Check(cmd); err != nil {
+		return nil, err
+	}
+
+	if isExperiment, err := f.IsExperiment(cmd); err != nil {
+		return nil, err
+	} else if isExperiment {
+		return f.runExperiments(ctx, cmd)
+	}
+	if err := f.FindCommand(); err != nil {
 		return nil, err
 	}
 
@@ -112,6 +129,19 @@ func (f *testCommand) runTests(cmd *cobra.Command) ([]*testreport.Run, error) {
 		}
 	}
 	return runs, nil
+}
+
+// runExperiments gives each run a temporary network. ctx also ends with --timeout.
+func (f *testCommand) runExperiments(ctx context.Context, cmd *cobra.Command) ([]*testreport.Run, error) {
+	untimed := cmd.Context()
+	cmd.SetContext(ctx)
+	defer cmd.SetContext(untimed)
+
+	runs, err := f.RunExperiments(cmd, newExperimentDriver(f.cluster), f.cluster.flags())
+	if hasTimedOut := ctx.Err() != nil && untimed.Err() == nil; err != nil && hasTimedOut {
+		err = fmt.Errorf("%w: %w", context.Cause(ctx), err)
+	}
+	return runs, err
 }
 
 // checkRepeat rejects --repeat before any test is created, if one of them cannot run twice.

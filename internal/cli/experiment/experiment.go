@@ -69,6 +69,7 @@ type Run struct {
 	Rows    []Row // of the steps that have begun
 
 	Message, Replay string // of a run that has not passed
+	Logs            string // likewise: a path, unless it was simulated
 }
 
 // Count returns how many runs have finished, and how many of those have passed.
@@ -101,6 +102,7 @@ func (e *Experiment) Rows(test string) (rows []Row) {
 				row.Run = run.Number
 				row.RunVerdict = run.Verdict
 				row.Replay = run.Replay
+				row.Logs = run.Logs
 				rows = append(rows, row)
 			}
 		}

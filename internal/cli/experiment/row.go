@@ -41,6 +41,7 @@ type Row struct {
 
 	RunVerdict v1alpha1.Verdict `json:"runVerdict,omitempty"`
 	Replay     string           `json:"replay,omitempty"`
+	Logs       string           `json:"logs,omitempty"`
 
 	isMeasured   bool // the faults of the step have taken effect
 	isFinal      bool // it is posnet's own last step
@@ -85,6 +86,7 @@ func RowsOf(t *v1alpha1.PosTest, seed *uint64) []Row {
 	for i := range t.Status.Steps {
 		s := &t.Status.Steps[i]
 		row := Row{Test: t.Name, Seed: seed, Step: s.Name, Verdict: s.Verdict, isFinal: i == ownSteps, measureNames: measureNames}
+		row.Stake = s.Stake
 		row.hasFaults = i < len(t.Spec.Steps) && len(testfault.Of(&t.Spec.Steps[i])) > 0
 		if s.StartTime != nil {
 			row.setNumbers(s)
@@ -129,36 +131,4 @@ func (r *Row) setNumbers(s *v1alpha1.TestStepStatus) {
 			r.Measures[name] = value
 		}
 	}
-}
-
-// Recorder notes the stakes during each step. An edit or a delegation can change them, and the status of a test has
-// only the newest ones.
-type Recorder struct{ stakes []map[string]int64 }
-
-// Observe must be called with each status of one run.
-func (r *Recorder) Observe(status *v1alpha1.PosTestStatus) {
-	if len(status.Steps) < len(r.stakes) { // the test repeats
-		r.stakes = nil
-	}
-
-	// The step that was the last one before this status has lasted until now, too.
-	first := max(0, len(r.stakes)-1)
-	for len(r.stakes) < len(status.Steps) {
-		r.stakes = append(r.stakes, map[string]int64{})
-	}
-	for _, stakes := range r.stakes[first:] {
-		for _, n := range status.Nodes {
-			stakes[n.Name] = n.Stake
-		}
-	}
-}
-
-// Rows is like RowsOf, with the stakes at the end of each step.
-func (r *Recorder) Rows(t *v1alpha1.PosTest, seed *uint64) []Row {
-	rows := RowsOf(t, seed)
-	for i := range min(len(rows), len(r.stakes)) {
-		rows[i].Stake = r.stakes[i]
-	}
-
-	return rows
 }

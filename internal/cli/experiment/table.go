@@ -34,7 +34,7 @@ type Line struct {
 }
 
 // Failure describes the first run of a combination that has not passed.
-type Failure struct{ Text, Replay string }
+type Failure struct{ Text, Replay, Logs string }
 
 // Tables returns those that have lines.
 func (e *Experiment) Tables() []Table {
@@ -169,7 +169,7 @@ func (c *Combination) failure() *Failure {
 	if run.Seed != nil {
 		text = fmt.Sprintf("%s with seed %d: %s", run.Verdict, *run.Seed, run.Message)
 	}
-	return &Failure{Text: text, Replay: run.Replay}
+	return &Failure{Text: text, Replay: run.Replay, Logs: run.Logs}
 }
 
 // hasLowerBound looks at the last columns only, because a setting can begin with the mark, too.

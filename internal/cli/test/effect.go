@@ -1,12 +1,14 @@
 package test
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"encoding/json"
 	"slices"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/experiment"
@@ -71,8 +73,11 @@ func explainEqual(a, b variant) string {
 	}
 
 	place := "outside a cluster"
-	if a.flags.simulate {
+	switch {
+	case a.flags.simulate:
 		place = "in the simulator"
+	case a.flags.cluster != nil:
+		place = "in a cluster"
 	}
 	return "no node gets a difference: check whether all validators override the field, it is disabled, or it has no effect " + place
 }
@@ -105,7 +110,11 @@ func (v variant) hashInputs() (hash [sha256.Size]byte, err error) {
 		for _, node := range nodes.Nodes {
 			earlierNames = append(earlierNames, node.Name)
 		}
-		inputs = append(inputs, usedInputs(nodes, &n.Spec, v.flags.simulate, len(networks) > 1))
+		if v.flags.cluster != nil {
+			inputs = append(inputs, podInputs(nodes, n.Spec))
+		} else {
+			inputs = append(inputs, usedInputs(nodes, &n.Spec, v.flags.simulate, len(networks) > 1))
+		}
 	}
 
 	text, err := json.Marshal(inputs)
@@ -153,4 +162,15 @@ func usedInputs(t *topology.Topology, spec *v1alpha1.PosNetworkSpec, isSimulated
 		}
 	}
 	return inputs
+}
+
+// podInputs is like usedInputs for a cluster. It takes each field of pods, volumes and rollouts to have an effect, except for
+// an image that all nodes override.
+func podInputs(t *topology.Topology, spec v1alpha1.PosNetworkSpec) []any {
+	var images []string
+	for _, node := range t.Nodes {
+		images = append(images, cmp.Or(ptr.Deref(node.Overrides, v1alpha1.Validator{}).Image, spec.Image))
+	}
+
+	return []any{t, images, spec.Ledger.Snapshot, spec.Console.Enabled, spec.Template, spec.Storage, spec.Disruption, spec.InheritedMetadata}
 }

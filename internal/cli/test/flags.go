@@ -26,7 +26,7 @@ type Flags struct {
 	conformance    bool // only on a laptop; it needs no files
 	isBuiltIn      bool // only on a laptop: a command without a PosTest gets the built-in test
 	junit, html    string
-	csv            string        // only on a laptop
+	csv            string
 	commandTimeout time.Duration // 0: it follows from the steps
 	readyText      string
 	readyLine      *regexp.Regexp // nil: the command starts with the first step

@@ -12,6 +12,7 @@ import (
 	"sync"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/local"
@@ -35,6 +36,7 @@ type testFlags struct {
 	experimentFlags
 	simulationFlags
 	portFlags
+	clusterFlags
 	hasRepeatFlag, hasRateFlag bool
 
 	errs      io.Writer
@@ -71,19 +73,23 @@ func NewTest() *cobra.Command {
 	cmd.Flags().StringVar(&f.dir, "dir", "",
 		"keep the chains and logs of all tests in this directory; without it, only failed tests are kept, in a "+
 			"temporary directory")
-	cmd.Flags().StringArrayVar(&f.specs, "spec", nil,
-		"settings to merge into the spec of each network, in YAML or JSON; can be repeated")
-	cmd.Flags().StringArrayVar(&f.steps, "step", nil,
-		"NAME.FIELD=VALUE: replace a field of the step with this name in each test, such as slow.delay.by=50ms; can be repeated")
-	cmd.Flags().IntVar(&f.rate, "rate", 0, "transfers per second of the load, instead of spec.load.rate of each test")
+	f.addSettingFlags(cmd.Flags())
 	f.addExperimentFlags(cmd.Flags())
-	cmd.Flags().StringVar(&f.csv, "csv", "", "write a row for each combination, run and step to this file")
 	cmd.Flags().StringArrayVar(&f.nodes, "node", nil, validator.ProgramFlagHelp)
 	cmd.Flags().BoolVar(&f.conformance, "conformance", false,
 		"check that each program of --node keeps the rules of the protocol, instead of running the tests in the files")
 	f.addSimulationFlags(cmd.Flags())
 	f.addPortFlags(cmd.Flags())
 	return cmd
+}
+
+// addSettingFlags adds those by which a combination of --vary differs from the files.
+func (f *testFlags) addSettingFlags(flags *pflag.FlagSet) {
+	flags.StringArrayVar(&f.specs, "spec", nil,
+		"settings to merge into the spec of each network, in YAML or JSON; can be repeated")
+	flags.StringArrayVar(&f.steps, "step", nil,
+		"NAME.FIELD=VALUE: replace a field of the step with this name in each test, such as slow.delay.by=50ms; can be repeated")
+	flags.IntVar(&f.rate, "rate", 0, "transfers per second of the load, instead of spec.load.rate of each test")
 }
 
 func (f *testFlags) runTests(cmd *cobra.Command) ([]*testreport.Run, error) {
@@ -178,10 +184,7 @@ func (f *testFlags) runProcesses(ctx context.Context, c testCase, r *testreport.
 				p.Print("  the chain halts until the command has connected; posnet init application writes such a test")
 			}
 		},
-		OnUpdate: func(status *v1alpha1.PosTestStatus) {
-			if c.onUpdate != nil {
-				c.onUpdate(status)
-			}
+		OnUpdate: func(*v1alpha1.PosTestStatus) {
 			command.Observe()
 			if command.IsDue() {
 				command.Start(ctx, nodesOf(running))

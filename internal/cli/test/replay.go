@@ -43,6 +43,9 @@ func replayCommand(f *Flags, flags []string) string {
 
 // newRun returns the run of a test, with the command that replays it.
 func (f *testFlags) newRun(t *v1alpha1.PosTest, seed uint64) *testreport.Run {
+	if f.cluster != nil {
+		return f.newClusterRun(t)
+	}
 	r := &testreport.Run{Test: t, Driver: testreport.Processes}
 
 	var flags []string

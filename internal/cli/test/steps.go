@@ -21,11 +21,11 @@ func (f *testFlags) checkStepFlags() error {
 	return nil
 }
 
-// editTest applies --rate and --step to a test.
+// editTest applies --rate, --load and --step to a test.
 func (f *testFlags) editTest(t *v1alpha1.PosTest) error {
 	f.applyRate(t)
-	if len(f.steps) == 0 {
-		return nil
+	if err := editLoad(t, f.loads); err != nil || len(f.steps) == 0 {
+		return err
 	}
 
 	var settings []manifest.Setting

@@ -3,7 +3,6 @@ package test
 import (
 	"context"
 	"fmt"
-	"runtime"
 	"strings"
 	"sync"
 
@@ -15,8 +14,8 @@ import (
 	"github.com/posnet/posnet/internal/cli/testreport"
 )
 
-// variantRunner runs a variant once, and returns its verdict and its numbers. Rounds count from 0.
-type variantRunner func(ctx context.Context, v variant, round int, p *testreport.Progress) (*testreport.Run, experiment.Run)
+// variantRunner runs a variant once, and returns it with a verdict. Rounds count from 0. An error ends the experiment.
+type variantRunner func(ctx context.Context, v variant, round int, p *testreport.Progress) (*testreport.Run, error)
 
 // sweep is the experiment of one test: it orders the runs, and keeps their results. A failure is a result like any
 // other: it stops nothing, and starts no search for its cause.
@@ -25,6 +24,7 @@ type sweep struct {
 	variants     []variant
 	rounds       int // each runs all variants once
 	runVariant   variantRunner
+	parallel     int // how many run at the same time
 	hasRealNodes bool
 	hasBaseline  bool
 	progress     *testreport.Progress
@@ -39,37 +39,47 @@ type sweep struct {
 	worstIndex int
 }
 
-// run simulates on all cores, or else runs one network at a time.
+// run returns once all runs have ended.
 func (s *sweep) run(ctx context.Context) error {
 	s.runs = make([]*experiment.Run, len(s.variants)*s.rounds)
 
-	var group errgroup.Group
-	group.SetLimit(runtime.GOMAXPROCS(0))
-	if s.hasRealNodes {
-		group.SetLimit(1)
-	}
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(s.parallel)
 
 	for position, i := range runOrder(len(s.variants), s.rounds) {
 		group.Go(func() error {
 			if ctx.Err() != nil {
 				return nil
 			}
-			if s.hasRealNodes {
-				s.progress.Print("")
-				s.progress.Print("%d of %d: %s", position+1, len(s.runs), s.describe(i))
-			}
 
-			r, numbers := s.runVariant(ctx, s.variants[i/s.rounds], i%s.rounds, s.progress)
-			s.keep(ctx, i, r, numbers)
-			return nil
+			r, err := s.runVariant(ctx, s.variants[i/s.rounds], i%s.rounds, s.announce(position, i))
+			s.keep(ctx, i, r)
+			return err
 		})
 	}
-	_ = group.Wait() // an error is the verdict of its run
 
+	if err := group.Wait(); err != nil {
+		return err
+	}
 	if s.finished < len(s.runs) {
 		return errInterrupted
 	}
 	return nil
+}
+
+// announce names a run with real nodes, and returns where it shows its steps.
+func (s *sweep) announce(position, i int) *testreport.Progress {
+	switch {
+	case !s.hasRealNodes:
+		return s.progress
+	case s.parallel > 1: // the lines of the runs alternate
+		s.progress.Print("%d of %d: %s", position+1, len(s.runs), s.describe(i))
+		return s.progress.WithPrefix(fmt.Sprintf("%d | ", position+1))
+	}
+
+	s.progress.Print("")
+	s.progress.Print("%d of %d: %s", position+1, len(s.runs), s.describe(i))
+	return s.progress
 }
 
 // runOrder returns the indexes of sweep.runs, round by round, so that an interrupted experiment still has something to
@@ -87,16 +97,22 @@ func runOrder(variants, rounds int) (indexes []int) {
 	return indexes
 }
 
-// keep adds the verdict to the numbers of a run, unless an interruption has ended it.
-func (s *sweep) keep(ctx context.Context, i int, r *testreport.Run, kept experiment.Run) {
-	kept.Number = 1 + i%s.rounds
-	kept.Verdict = r.Test.Status.Verdict
+// keep stores the verdict and the numbers of a run, unless an interruption has ended it.
+func (s *sweep) keep(ctx context.Context, i int, r *testreport.Run) {
+	round := i % s.rounds
+	kept := experiment.Run{Number: 1 + round, Verdict: r.Test.Status.Verdict}
 	if ctx.Err() != nil && kept.Verdict == v1alpha1.VerdictError {
 		return
 	}
+
+	if !s.hasRealNodes {
+		kept.Seed = new(s.variants[i/s.rounds].seed(round))
+	}
+	kept.Rows = experiment.RowsOf(r.Test, kept.Seed)
+
 	if kept.Verdict != v1alpha1.VerdictPassed {
-		kept.Message = redact.FromContext(ctx).String(r.Message())
-		kept.Replay = r.Replay
+		passwords := redact.FromContext(ctx)
+		kept.Message, kept.Replay, kept.Logs = passwords.String(r.Message()), r.Replay, passwords.String(r.Logs)
 	}
 
 	s.mu.Lock()
@@ -154,7 +170,7 @@ func (s *sweep) describe(i int) string {
 
 	switch round := i % s.rounds; {
 	case !s.hasRealNodes:
-		text += fmt.Sprintf(", seed %d", v.flags.seed+uint64(round))
+		text += fmt.Sprintf(", seed %d", v.seed(round))
 	case s.rounds > 1 || len(s.factors) == 0:
 		text += fmt.Sprintf(", run %d", round+1)
 	}

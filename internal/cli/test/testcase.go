@@ -28,12 +28,13 @@ type testCase struct {
 	programs map[string]string // of nodes
 
 	objects []map[string]any // all of the files, as the user wrote them
-
-	onUpdate func(*v1alpha1.PosTestStatus) // an experiment observes its processes with this
 }
 
 // loadCases returns the valid tests of the files, and warns about what they do not use.
 func (f *testFlags) loadCases(errs io.Writer) ([]testCase, error) {
+	if f.cluster != nil {
+		return f.loadClusterCases(errs)
+	}
 	if f.conformance {
 		return f.conformanceCases(errs)
 	}

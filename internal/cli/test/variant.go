@@ -62,6 +62,12 @@ func (f *testFlags) loadVariants(factors []experiment.Factor) (tests [][]variant
 		if err := checkEffects(factors, variants); err != nil {
 			return nil, err
 		}
+		if f.cluster == nil {
+			continue
+		}
+		if err := pinGenerator(variants); err != nil {
+			return nil, err
+		}
 	}
 	return tests, nil
 }
@@ -86,29 +92,26 @@ func (c *testCase) shareWith(other testCase) {
 }
 
 // simulateVariant is the variantRunner of the simulator. All variants use the same seeds.
-func simulateVariant(ctx context.Context, v variant, round int, _ *testreport.Progress) (*testreport.Run, experiment.Run) {
-	seed := v.flags.seed + uint64(round)
-
-	var recorder experiment.Recorder
+func simulateVariant(ctx context.Context, v variant, round int, _ *testreport.Progress) (*testreport.Run, error) {
+	seed := v.seed(round)
 	o := v.flags.simulation(v.testCase, seed)
-	o.OnUpdate = recorder.Observe
 
 	r := v.flags.newRun(o.Test, seed)
 	if err := simnet.Run(ctx, o); err != nil {
 		r.Abort(err.Error())
 	}
-	return r, experiment.Run{Seed: &seed, Rows: recorder.Rows(r.Test, &seed)}
+	return r, nil
 }
 
+func (v variant) seed(round int) uint64 { return v.flags.seed + uint64(round) }
+
 // runVariantProcesses is the variantRunner with a process for each node.
-func runVariantProcesses(ctx context.Context, v variant, _ int, p *testreport.Progress) (*testreport.Run, experiment.Run) {
-	var recorder experiment.Recorder
-	v.onUpdate = recorder.Observe
+func runVariantProcesses(ctx context.Context, v variant, _ int, p *testreport.Progress) (*testreport.Run, error) {
 	v.network = v.network.DeepCopy() // later rounds need it unchanged
 
 	r := v.flags.newRun(v.test.DeepCopy(), v.flags.seed)
 	if err := v.flags.runProcesses(ctx, v.testCase, r, p); err != nil {
 		r.Abort(err.Error())
 	}
-	return r, experiment.Run{Rows: recorder.Rows(r.Test, nil)}
+	return r, nil
 }

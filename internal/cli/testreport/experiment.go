@@ -52,6 +52,9 @@ func experimentLines(t experiment.Table) []string {
 		lines = append(lines, texts[headerLines+i])
 		if f := line.Failure; f != nil {
 			lines = append(lines, "      "+f.Text, "      replay: "+f.Replay)
+			if f.Logs != "" {
+				lines = append(lines, "      logs: "+f.Logs)
+			}
 		}
 	}
 

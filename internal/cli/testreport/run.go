@@ -36,7 +36,7 @@ type Run struct {
 	Seed   string
 	Timing string // how the seed slows the simulated network
 	Replay string // a shell command
-	Logs   string // a path, or for a cluster a shell command
+	Logs   string // a path, or for a network that stays in a cluster a shell command
 	Note   string // qualifies the verdict
 
 	Results    []experiment.Row       // of all seeds of --seeds, and all combinations of --vary

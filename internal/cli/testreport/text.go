@@ -34,6 +34,25 @@ func NewProgress(out io.Writer, silent bool) *Progress {
 	return &Progress{line: output.NewStatusLine(out)}
 }
 
+// WithPrefix returns a Progress for one of several runs at the same time. Its lines begin with the prefix, and it prints its
+// state as a line from time to time.
+func (p *Progress) WithPrefix(prefix string) *Progress {
+	return NewProgress(prefixedLines{p, prefix}, false)
+}
+
+// prefixedLines prints whole lines.
+type prefixedLines struct {
+	progress *Progress
+	prefix   string
+}
+
+func (w prefixedLines) Write(text []byte) (int, error) {
+	for line := range strings.Lines(string(text)) {
+		w.progress.Print("%s", strings.TrimRight(w.prefix+line, " \n"))
+	}
+	return len(text), nil
+}
+
 // Print prints a line that stays.
 func (p *Progress) Print(format string, args ...any) {
 	p.mu.Lock()

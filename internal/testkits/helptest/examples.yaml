@@ -41,6 +41,7 @@ sessions:
       - {run: posnet manual lab, prints: prev_hash}
       - {run: posnet manual lab2, prints: --peers}
       - {run: posnet manual experiments, prints: --vary}
+      - {run: posnet manual cluster-experiments, prints: temporary network}
       - {run: posnet manual own-node, prints: --conformance}
       - {run: posnet manual nodes-by-hand, prints: posnet node --genesis}
 
@@ -359,6 +360,9 @@ notRun:
   kubectl posnet logs quickstart --follow --since 5m: Only a real kubelet has logs. testKubectl in test/e2e runs it with other flags.
   kubectl posnet test -f application.yaml --repeat -- pytest: >-
     It needs both an operator and forwarded ports. test/e2e/nettest_test.go runs it with another test and command.
+
+  kubectl posnet test -f study.yaml --vary image=node:old,node:new --runs 6 --baseline: >-
+    It starts twelve networks. controllers/test/apiserver/experiment_test.go and test/e2e/experiment_test.go run fewer.
 
   posnet fault: &name The text only names the command. Its own examples run.
   posnet init --spec: *name
