@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -37,6 +38,9 @@ type budget struct {
 	// isTentative means that tokens holds only until the next block: it counts on income in the pool, or a part
 	// of the pool was not visible.
 	isTentative bool
+
+	// poolReadAt is when the client requested the pool from which tokens was computed. It is zero if tokens is an estimate.
+	poolReadAt time.Time
 }
 
 // available returns what the next record can spend. With countsIncome, that includes what records in the pool pay to the account.
@@ -54,19 +58,38 @@ func (b *budget) spend(r *types.Record) {
 
 // renew takes in a new state of the account. It keeps the tokens if the pool ends with the last record that they count.
 // A block does not change them: it only moves costs from the pool to the balance.
-func (b *budget) renew(c *connection, account message.Balance) {
+//
+// It reports whether the tokens are exact for a call that waits since a time. They are if the pool was read after that
+// time, and the node has since got neither a block nor an uncounted record of the account.
+func (b *budget) renew(c *connection, account message.Balance, since time.Time) (isExact bool) {
 	old := *b
 	*b = budget{conn: c, account: account, nonce: account.PendingNonce}
 
+	hasCountedAll := old.conn == c && old.account.Account == account.Account && old.nonce == account.PendingNonce
+	isSameBlock := old.account.Head == account.Head
+
 	switch {
+	case hasCountedAll && isSameBlock && old.poolReadAt.After(since):
+		b.tokens, b.isTentative, b.poolReadAt = old.tokens, old.isTentative, old.poolReadAt
+		return true
 	case account.PendingNonce == account.Nonce:
 		b.tokens = account.Balance
-	case old.conn != c || old.nonce != account.PendingNonce: // only the pool can tell
+	case !hasCountedAll: // only the pool can tell
 	case !old.isTentative:
 		b.tokens = min(old.tokens, account.Balance)
-	case old.account.Head == account.Head:
+	case isSameBlock:
 		b.tokens, b.isTentative = old.tokens, true
 	}
+
+	return false
+}
+
+// fundsQuery asks whether an account can pay an amount.
+type fundsQuery struct {
+	account      types.Account
+	amount       uint64
+	countsIncome bool      // see available
+	since        time.Time // when the call began to wait for its turn
 }
 
 // maxFundsReads limits how often balance and pool are read when a block comes between the two requests.
@@ -74,35 +97,41 @@ const maxFundsReads = 3
 
 // checkFunds renews the budget, and returns a *FundsError if it lacks an amount. That only saves time: an overdraft that it
 // misses is dropped and canceled, and the later nonces wait for that.
-func (b *budget) checkFunds(ctx context.Context, c *connection, account types.Account, amount uint64, countsIncome bool) error {
+func (b *budget) checkFunds(ctx context.Context, c *connection, q fundsQuery) error {
 	for reads := 1; ; reads++ {
-		state, err := c.Balance(ctx, account)
+		state, err := c.Balance(ctx, q.account)
 		if err != nil {
 			return err
 		}
 
-		b.renew(c, state)
-		if amount <= b.available(countsIncome) {
+		isExact := b.renew(c, state, q.since)
+		if q.amount <= b.available(q.countsIncome) {
 			return nil
 		}
 
-		if state.PendingNonce > state.Nonce || countsIncome {
+		poolMatters := state.PendingNonce > state.Nonce || q.countsIncome
+		if poolMatters && !isExact {
+			requestedAt := time.Now()
 			pool, err := c.Pool(ctx, PoolArgs{Limit: message.MaxPool})
 			if err != nil {
 				return err
 			}
 
 			isComplete := b.applyPool(pool.Pool)
-			lacksOwnRecords := !isComplete && pool.More == 0 && reads < maxFundsReads
-			mayLackIncome := countsIncome && b.tokens < amount && reads == 1
-			if lacksOwnRecords || mayLackIncome { // a block may have taken them from the pool
+			b.poolReadAt = requestedAt
+
+			// A block between the two requests takes records from the pool, although the balance lacks them.
+			if lacksOwnRecords := !isComplete && pool.More == 0; lacksOwnRecords && reads < maxFundsReads {
 				*b = budget{}
 				continue
 			}
+			if mayLackIncome := q.countsIncome && b.tokens < q.amount; mayLackIncome && reads == 1 {
+				continue // the next balance shows whether there was a block
+			}
 		}
 
-		if available := b.available(countsIncome); available < amount {
-			return &FundsError{Account: account, Amount: amount, Balance: state.Balance, Available: available}
+		if available := b.available(q.countsIncome); available < q.amount {
+			return &FundsError{Account: q.account, Amount: q.amount, Balance: state.Balance, Available: available}
 		}
 		return nil
 	}

@@ -37,7 +37,7 @@ func (s *signerState) trustedBudget() budget {
 	return s.budget
 }
 
-// maxIdleKeys limits the budgets that are kept between calls. Each has about 150 bytes.
+// maxIdleKeys limits the budgets that are kept between calls. Each has about 175 bytes.
 const maxIdleKeys = 10_000
 
 // signerTable has the keys with running submissions, and the budgets of others.

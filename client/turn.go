@@ -3,6 +3,7 @@ package client
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -20,7 +21,7 @@ import (
 //     settle has shown that no block can include it. The failure of another record is never a reason.
 //  4. A nonce is read only when the outbox is empty, so the node knows all earlier records. Each read opens a new outbox.
 //  5. A call shares a read only if that has begun after the call began to wait, and if all has gone well since. In any doubt,
-//     it reads for itself, so a FundsError never rests on what the client remembers.
+//     it reads for itself. A FundsError needs a balance of its own, and never rests on a pool from before the call.
 //  6. With NetworkOptions.Verify, no call shares a read, so each merge has one record.
 //  7. A poll only tells a call when to look up its record. It never decides an outcome.
 
@@ -83,6 +84,7 @@ func isNonceError(err error) bool { return hasReason(err, message.ReasonNonceCon
 
 // enqueue is the turn of the call.
 func (s *submission) enqueue(ctx context.Context) (box *outbox, p *parcel, retry bool, err error) {
+	s.queuedAt = time.Now()
 	earlierOutboxes := s.shared.outboxes.Load()
 	if retry, err := s.takeTurn(ctx); err != nil {
 		return nil, nil, retry, err
@@ -189,7 +191,8 @@ func (s *submission) readAccount(ctx context.Context, c *connection) error {
 		account = types.KeyedAccount(s.signer)
 	}
 
-	err := s.shared.budget.checkFunds(ctx, c, account, requiredTokens(s.template), s.endsInPool)
+	query := fundsQuery{account: account, amount: requiredTokens(s.template), countsIncome: s.endsInPool, since: s.queuedAt}
+	err := s.shared.budget.checkFunds(ctx, c, query)
 	if hasResponded := err == nil || statusOf(err) != 0; hasResponded {
 		s.origin.confirm(c.Client)
 	}
