@@ -53,11 +53,12 @@ func FetchVerifiedSnapshot(ctx context.Context, url string, o SnapshotOptions) (
 	if err != nil {
 		return nil, err
 	}
-	g, tracker, err := parseGenesis(start.Genesis)
+	root, err := parseRoot(start.Genesis)
 	if err != nil {
 		return nil, fmt.Errorf("invalid genesis from the node: %w", err)
 	}
-	if id := g.Network(); !o.Network.IsZero() && id != o.Network {
+	g, tracker := root.genesis, root.newTracker()
+	if id := root.network; !o.Network.IsZero() && id != o.Network {
 		return nil, fmt.Errorf("the node belongs to network %s (%s), expected %s", id, g.Name, o.Network)
 	}
 	proof, err := fetchProof(ctx, url, o.MaxBytes)

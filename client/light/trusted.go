@@ -6,7 +6,6 @@ import (
 	"fmt"
 
 	"github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 	"github.com/posnet/posnet/node/validation"
@@ -54,28 +53,28 @@ func fetchStart(ctx context.Context, c *client.Client, height uint64) (*Start, e
 	return start, nil
 }
 
-// firstValidators returns the genesis, and a tracker at the trusted block or, if that is nil, at the genesis.
-func (p *InclusionProof) firstValidators(t *TrustedBlock) (*genesis.Genesis, *validation.ValidatorTracker, error) {
-	g, tracker, err := parseGenesis(p.Genesis)
+// firstValidators returns a tracker at the trusted block or, if that is nil, at the genesis.
+func (p *InclusionProof) firstValidators(root *trustRoot, t *TrustedBlock) (*validation.ValidatorTracker, error) {
 	switch {
-	case err != nil || t == nil && p.Start == nil:
-		return g, tracker, err
+	case t == nil && p.Start == nil:
+		return root.newTracker(), nil
 	case t == nil:
-		return nil, nil, fmt.Errorf("%w, because it starts at height %d", ErrNeedsTrustedBlock, p.Start.Header.Height)
+		return nil, fmt.Errorf("%w, because it starts at height %d", ErrNeedsTrustedBlock, p.Start.Header.Height)
 	case p.Start == nil:
-		return nil, nil, errors.New("the proof starts at the genesis: verify it without a trusted block")
+		return nil, errors.New("the proof starts at the genesis: verify it without a trusted block")
 	}
 
 	if err := p.checkTrusted(t); err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 
-	if tracker, err = p.Start.tracker(g.Network()); err != nil {
-		return nil, nil, err
+	tracker, err := p.Start.tracker(root.network)
+	if err != nil {
+		return nil, err
 	}
 
-	tracker.SetProtocolVersion(g.Version())
-	return g, tracker, nil
+	tracker.SetProtocolVersion(root.version)
+	return tracker, nil
 }
 
 // checkTrusted checks that the proof starts at the trusted block, and has no other block of its height.
