@@ -1,11 +1,11 @@
 // The next nonce of one signer, and the tokens that it has left.
 //
-// Calls that wait for their turn share one request for the balance. It was sent after all of them began, so each could
-// have read the same. From there on, the client counts nonces and costs itself.
+// Calls that wait for their turn share a request for the balance or the pool. It was sent after all of them began, so
+// each could have read the same. From there on, the client counts nonces and costs itself.
 //
 // A call that does not wait must also count the signer's records in the pool, for which no call waits any more. Their
 // total cost is remembered, so that a loop need not read the pool. That total is too high once a block has taken some
-// of them, so it can only permit a payment. A refusal relies on the node alone.
+// of them, so it can only permit a payment. A refusal needs a pool of the newest block.
 /** @import * as api from "./client.js" */
 /** @import { Chain, Origin } from "./failover.js" */
 /** @import { Outbox } from "./outbox.js" */
@@ -37,10 +37,14 @@ const spending = (records, account) => totalCost(records.filter((record) => !pay
 /** One response to balance, and the records that come after its block. */
 export class Budget {
   #reserved;
-  /** The cost of the records below nonce, and of the reserved ones. */
+  /** The cost of the reserved records, and of those taken since. */
   spent = 0;
+  /** @type {number | undefined} The cost of the signer's other records in the pool, if known. */
+  unattended;
   /** What records in the pool pay to the account. */
   incoming = 0;
+  /** The number of the read whose pool has made these sums exact, or 0. */
+  poolRead = 0;
 
   /**
    * @param {api.Balance} account
@@ -53,8 +57,10 @@ export class Budget {
     this.#skipReserved();
   }
 
-  get left() {
-    return Math.max(0, this.account.balance + this.incoming - this.spent);
+  /** @param {boolean} wait */
+  left(wait) {
+    const pooled = wait ? 0 : this.incoming - (this.unattended ?? 0);
+    return Math.max(0, this.account.balance + pooled - this.spent);
   }
 
   /** @param {api.ChainRecord} record with the next nonce */
@@ -73,12 +79,12 @@ export class Budget {
 export class Funds {
   /** How many requests for the balance were sent. */
   reads = 0;
-  /** @type {{ budget: Budget, client: api.Client, wait: boolean, read: number } | undefined} */
+  /** @type {{ budget: Budget, client: api.Client, read: number } | undefined} */
   #last;
 
   /** Whether a later call can gain from this object. */
   get remembersPool() {
-    return this.#last?.wait === false;
+    return this.#last?.budget.unattended !== undefined;
   }
 
   /** Must be called when a record that was counted may not reach the pool. */
@@ -93,29 +99,31 @@ export class Funds {
    * @param {number} earlierReads the value of reads when the call began to wait for its turn
    */
   async cover(cost, query, earlierReads) {
+    const { wait } = query;
     const last = this.#lastFor(query);
-    const estimate = last && last.read > earlierReads ? last.budget : await this.#read(query, false);
+    const canShare = last && last.read > earlierReads && (wait || this.remembersPool);
+    const estimate = canShare ? last.budget : await this.#read(query);
     query.origin.reverts ??= revertsOf(query.client); // also if another call has sent the request
-    if (cost <= estimate.left) return estimate;
+    if (cost <= estimate.left(wait)) return estimate;
 
     // A block between the requests for balance and pool takes a payment from the pool, although the balance lacks it.
-    const exact = await this.#read(query, true);
-    return cost > exact.left && !query.wait ? this.#read(query, true) : exact;
+    const exact = await this.#read(query, earlierReads);
+    return cost > exact.left(wait) && !wait ? this.#read(query, earlierReads) : exact;
   }
 
   /**
    * Another connection can have another pool, or another history.
    * @param {Query} query
    */
-  #lastFor({ client, wait }) {
-    return this.#last?.client === client && this.#last.wait === wait ? this.#last : undefined;
+  #lastFor({ client }) {
+    return this.#last?.client === client ? this.#last : undefined;
   }
 
   /**
    * @param {Query} query
-   * @param {boolean} isExact
+   * @param {number} [exactAfter] requires a pool from a later read; without it, an estimate is enough
    */
-  async #read(query, isExact) {
+  async #read(query, exactAfter) {
     const { client, chain, signer, wait, outbox, origin, signal } = query;
 
     // A record that the node refuses costs nothing, and the outbox may still fill its nonce.
@@ -131,28 +139,34 @@ export class Funds {
     const budget = new Budget(account, new Set(reserved));
     budget.spent = spending(attended, signer);
 
-    if (!wait) {
-      const { nonce: first, pendingNonce: end, head } = account;
-      const hasUnattended = [...reserved].filter((nonce) => nonce < end).length < end - first;
-      const last = this.#lastFor(query)?.budget;
-      const hasCountedAll = last && end <= last.nonce;
+    const { nonce: first, pendingNonce: end, head } = account;
+    const hasUnattended = [...reserved].filter((nonce) => nonce < end).length < end - first;
+    const last = this.#lastFor(query)?.budget;
+    if (!hasUnattended) budget.unattended = 0;
 
-      if (isExact || (hasUnattended && !hasCountedAll)) {
-        const response = await client.call("pool", { limit: maxPoolRecords });
-        const pool = /** @type {api.ChainRecord[]} */ (response.pool);
-        const unattended = pool.filter(({ nonce = 0 }) => nonce >= first && nonce < end && !reserved.has(nonce));
+    if (last?.unattended !== undefined && end <= last.nonce) {
+      const uncounted = spending(attended.filter(({ nonce = 0 }) => nonce >= last.nonce), signer);
+      budget.unattended ??= last.unattended + last.spent + uncounted - budget.spent;
 
-        budget.spent += spending(unattended.filter((record) => isFrom(record, signer)), signer);
-        budget.incoming = totalCost(pool.filter((record) => pays(record, signer) && !isFrom(record, signer)));
-      } else if (last) {
-        const uncounted = attended.filter(({ nonce = 0 }) => nonce >= last.nonce);
-        if (hasUnattended) budget.spent = last.spent + spending(uncounted, signer);
-        if (head === last.account.head) budget.incoming = last.incoming;
+      if (head === last.account.head) {
+        budget.incoming = last.incoming;
+        if (end === last.nonce && !uncounted) budget.poolRead = last.poolRead;
       }
     }
 
+    const needsPool = exactAfter === undefined ? budget.unattended === undefined : budget.poolRead <= exactAfter;
+    if (needsPool && !wait) {
+      const response = await client.call("pool", { limit: maxPoolRecords });
+      const pool = /** @type {api.ChainRecord[]} */ (response.pool);
+      const unattended = pool.filter(({ nonce = 0 }) => nonce >= first && nonce < end && !reserved.has(nonce));
+
+      budget.unattended = spending(unattended.filter((record) => isFrom(record, signer)), signer);
+      budget.incoming = totalCost(pool.filter((record) => pays(record, signer) && !isFrom(record, signer)));
+      budget.poolRead = read;
+    }
+
     signal.throwIfAborted(); // another call has the turn by now
-    this.#last = { budget, client, wait, read };
+    this.#last = { budget, client, read };
     return budget;
   }
 }

@@ -66,6 +66,59 @@ test("a loop that does not wait reads the pool only for records that it has not 
   expect(await pay(network, 1), "dropped", /has 0 after/);
 });
 
+test("calls that wait share their requests with calls that do not", async (t) => {
+  const network = open(t);
+  const key = await fundedKey(100, network);
+  const requests = await intercept(network);
+
+  const outcomes = await Promise.all(times(100, (i) => network.transfer(key, "dev1", 1, { wait: i % 10 !== 5 })));
+
+  outcomes.forEach((outcome, i) => expect(outcome, i % 10 === 5 ? "pooled" : "committed"));
+  assert.deepEqual([requests.merge.length, requests.pool.length], [2, 0]);
+});
+
+test("unpayable calls share a read of the pool, but no later call relies on it", async (t) => {
+  const [network, other] = [open(t, idleURL), open(t, idleURL)];
+  const key = createKey();
+  const requests = await intercept(network);
+  const pay = (amount, wait = false) => network.transfer(key, "dev1", amount, { wait });
+
+  // A call that waits cannot spend income that is still in the pool.
+  expect(await other.transfer("dev0", key, 20, { wait: false }), "pooled");
+  const outcomes = await Promise.all(times(63, (i) => pay(i % 3 === 1 ? 21 : 1, i % 3 === 2)));
+
+  outcomes.forEach((outcome, i) => expect(outcome, i % 3 === 0 && i < 60 ? "pooled" : "dropped"));
+  assert.equal(requests.pool.length, 1);
+
+  expect(await other.transfer("dev0", key, 5, { wait: false }), "pooled");
+  expect(await pay(6), "dropped", /has 5 after/);
+  expect(await pay(5), "pooled");
+});
+
+test("a call that does not wait counts the records that a waiting call has ignored", async (t) => {
+  const [network, other] = [open(t, idleURL), open(t, idleURL)];
+  const { balance } = await network.balance("dev7");
+  expect(await other.transfer("dev7", "dev1", balance - 3, { wait: false }), "pooled");
+
+  const waiting = network.transfer("dev7", "dev1", 1);
+  const outcomes = await Promise.all([3, 2].map((amount) => network.transfer("dev7", "dev1", amount, { wait: false })));
+  network.close();
+
+  expect(outcomes[0], "dropped", /has 2 after/);
+  expect(outcomes[1], "pooled");
+  expect(await waiting, "unknown", /closed/);
+});
+
+test("the proofs of a connection share its genesis", async (t) => {
+  const network = open(t);
+  const outcomes = await Promise.all(times(3, () => network.transfer("dev0", "dev1", 1)));
+  const client = await network.client();
+  const call = t.mock.method(client, "call");
+
+  for (const { id } of outcomes) await client.verifyRecord(id);
+  assert.equal(call.mock.calls.filter(({ arguments: [op] }) => op === "genesis").length, 1);
+});
+
 test("each call signs once, in order and in its own context, whatever becomes of its neighbors", async (t) => {
   const network = open(t, idleURL);
   const context = new AsyncLocalStorage();
