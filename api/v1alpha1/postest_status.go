@@ -259,6 +259,16 @@ type TestLoadStatus struct {
 	// +optional
 	Due int64 `json:"due,omitempty"`
 
+	// late is the number of transfers that the load generator itself has delayed by over 250 ms. The time in which
+	// it has waited for the network does not count.
+	// +optional
+	Late int64 `json:"late,omitempty"`
+
+	// generatorFellBehind is true if too many transfers were late, while the network kept up with those that it got.
+	// The rate and the latencies of the step then describe the generator, and not the network.
+	// +optional
+	GeneratorFellBehind bool `json:"generatorFellBehind,omitempty"`
+
 	// waiting is the number of transfers that were due, also in earlier steps, and are not committed.
 	// +optional
 	Waiting int64 `json:"waiting,omitempty"`

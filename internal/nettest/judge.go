@@ -215,6 +215,7 @@ func (j *judge) endStep(values values, always result) outcome {
 		j.record(c, v1alpha1.CheckHeld, "true at the end: "+r.values())
 	}
 
+	loadMeter{j.view}.judgeGenerator(j.span)
 	j.passed = outcome{verdict: v1alpha1.VerdictPassed, message: loadMeter{j.view}.describeShortfall(j.span)}
 	measurer{j.vars}.endStep()
 	j.end(j.span)

@@ -81,7 +81,7 @@ func (m loadMeter) measure(sample *v1alpha1.TestSample) {
 
 	seen.Load.Latency = totals.Latency.encode()
 	seen.Load.Total = v1alpha1.TestLoadStatus{
-		Due: totals.Due, Sent: totals.Sent, Committed: before.Committed, Rejected: totals.Rejected,
+		Due: totals.Due, Sent: totals.Sent, Committed: before.Committed, Rejected: totals.Rejected, Late: totals.Late,
 	}
 
 	commitMeter(m).count(sample)
@@ -92,6 +92,7 @@ func (t *LoadTotals) addSince(earlier v1alpha1.TestLoadStatus, counts *v1alpha1.
 	counts.Due += t.Due - earlier.Due
 	counts.Sent += t.Sent - earlier.Sent
 	counts.Rejected += t.Rejected - earlier.Rejected
+	counts.Late += t.Late - earlier.Late
 }
 
 // setLatency sets the percentiles of the transfers that are not in an earlier histogram.
@@ -107,17 +108,18 @@ func (m loadMeter) describeShortfall(s *v1alpha1.TestStepStatus) string {
 	if m.test.load == nil || s.Load == nil || m.Load == nil {
 		return ""
 	}
+	if s.Load.GeneratorFellBehind {
+		return describeLateGenerator(s.Load)
+	}
 
 	rate := int64(m.test.load.Rate)
-	tolerance := max(rate, s.Load.Due*rateTolerance/100)
-	inFlight := int64(2 * m.usualPause(s).Seconds() * float64(rate)) // a transfer can just miss a block
-	isChainSlow := s.Load.Sent-s.Load.Committed-m.uncountedCommits() > tolerance+inFlight
-	isSent := s.Load.Due-s.Load.Sent <= tolerance
+	isChainSlow := m.excessUncommitted(s) > 0
+	isSent := s.Load.Due-s.Load.Sent <= m.tolerance(s)
 	if isSent && !isChainSlow {
 		return ""
 	}
 
-	reason := "the generator could not send faster"
+	reason := "the nodes or the generator were too slow"
 	switch halt := explainer(m).halt(); {
 	case halt != "":
 		reason = halt
@@ -137,6 +139,18 @@ func (m loadMeter) describeShortfall(s *v1alpha1.TestStepStatus) string {
 	}
 	return fmt.Sprintf("%s stayed below its rate of %d per second, with %d of %d transfers sent: %s",
 		ownLoad, rate, s.Load.Sent, s.Load.Due, reason)
+}
+
+// tolerance returns how many transfers of a step may be unsent, or late.
+func (m loadMeter) tolerance(s *v1alpha1.TestStepStatus) int64 {
+	return max(int64(m.test.load.Rate), s.Load.Due*rateTolerance/100)
+}
+
+// excessUncommitted returns how many more of a step's sent transfers wait than on a chain that keeps up.
+func (m loadMeter) excessUncommitted(s *v1alpha1.TestStepStatus) int64 {
+	inFlight := int64(2 * m.usualPause(s).Seconds() * float64(m.test.load.Rate)) // a transfer can just miss a block
+
+	return s.Load.Sent - s.Load.Committed - m.uncountedCommits() - m.tolerance(s) - inFlight
 }
 
 // usualPause returns the longest time without a block that excuses waiting transfers. A halt must not excuse itself,

@@ -112,7 +112,7 @@ func TestLoadShortfall(t *testing.T) {
 	const (
 		reached   = "the test's own load sent .* during the steps"
 		below     = `in step "a", the test's own load stayed below its rate of 10 per second, with `
-		generator = " transfers sent: the generator could not send faster"
+		generator = " transfers sent: the nodes or the generator were too slow"
 	)
 
 	for name, tt := range map[string]struct {

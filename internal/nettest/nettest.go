@@ -110,6 +110,9 @@ type LoadTotals struct {
 	Committed int64
 	Rejected  int64 // rejections because of overload
 
+	Late     int64 // transfers that the generator has delayed by its own fault, sent or not
+	JustSent int64 // within the last second, and not committed
+
 	Latency Histogram // of the committed transfers, from when they were due
 	Waiting Histogram // of all other transfers that are due, sent or not: their age now
 

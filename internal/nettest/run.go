@@ -207,6 +207,7 @@ func (r *run) updateStep() {
 	if o.verdict != "" {
 		if s.EndTime == nil { // otherwise it has passed at an earlier moment, and has its measures
 			measurer{j.vars}.endStep()
+			loadMeter{r.view}.judgeGenerator(s)
 		}
 		r.conclude(paceWatch{r.view}.excuse(o), broken.verdict == "")
 	}
@@ -276,6 +277,7 @@ func (r *run) startStep() {
 // conclude finishes the current step with an outcome. If the invariants hold, a failed test reports that.
 func (r *run) conclude(o outcome, holdsInvariants bool) {
 	o = loadMeter{r.view}.excuseNetwork(o)
+	o = loadMeter{r.view}.excuseLateLoad(o)
 	if o.verdict != v1alpha1.VerdictPassed {
 		r.status.Cause = explainer{r.view}.explain(o)
 		if holdsInvariants {

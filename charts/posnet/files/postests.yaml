@@ -959,6 +959,19 @@ spec:
                               required.
                             format: int64
                             type: integer
+                          generatorFellBehind:
+                            description: generatorFellBehind is true if too many transfers
+                              were late, while the network kept up with those that
+                              it got. The rate and the latencies of the step then
+                              describe the generator, and not the network.
+                            type: boolean
+                          late:
+                            description: late is the number of transfers that the
+                              load generator itself has delayed by over 250 ms. The
+                              time in which it has waited for the network does not
+                              count.
+                            format: int64
+                            type: integer
                           p50:
                             description: p50 is the median time from when a transfer
                               was due until it was committed. Transfers that still
@@ -1128,6 +1141,19 @@ spec:
                           due:
                             description: due is the number of transfers that the rate
                               required.
+                            format: int64
+                            type: integer
+                          generatorFellBehind:
+                            description: generatorFellBehind is true if too many transfers
+                              were late, while the network kept up with those that
+                              it got. The rate and the latencies of the step then
+                              describe the generator, and not the network.
+                            type: boolean
+                          late:
+                            description: late is the number of transfers that the
+                              load generator itself has delayed by over 250 ms. The
+                              time in which it has waited for the network does not
+                              count.
                             format: int64
                             type: integer
                           p50:
@@ -1563,6 +1589,18 @@ spec:
                         due:
                           description: due is the number of transfers that the rate
                             required.
+                          format: int64
+                          type: integer
+                        generatorFellBehind:
+                          description: generatorFellBehind is true if too many transfers
+                            were late, while the network kept up with those that it
+                            got. The rate and the latencies of the step then describe
+                            the generator, and not the network.
+                          type: boolean
+                        late:
+                          description: late is the number of transfers that the load
+                            generator itself has delayed by over 250 ms. The time
+                            in which it has waited for the network does not count.
                           format: int64
                           type: integer
                         p50:

@@ -54,6 +54,9 @@ func columns(factors []Factor, rows []Row) []column {
 		loadColumn("p99Seconds", func(l *Load) any { return latencyCell(l.P99Seconds) }),
 		loadColumn("p99IsLowerBound", func(l *Load) any { return l.P99IsLowerBound }),
 	)
+	if hasRealLoad := func(r Row) bool { return r.Seed == nil && r.Load != nil }; slices.ContainsFunc(rows, hasRealLoad) {
+		all = append(all, loadColumn("generatorFellBehind", func(l *Load) any { return l.GeneratorFellBehind }))
+	}
 	all = append(all, regionColumns(rows)...)
 	all = append(all, measureColumns(rows)...)
 	all = append(all, validatorColumns("stake", rows, func(r Row) map[string]int64 { return r.Stake })...)

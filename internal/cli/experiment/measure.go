@@ -75,10 +75,10 @@ func latency(seconds float64, isLowerBound bool) (_ sample, isMeasured bool) {
 	return sample{value: milliseconds, isLowerBound: isLowerBound, resolution: milliseconds * nettest.LatencyResolution}, seconds > 0
 }
 
-// ofLoad has no sample for a row without a load.
+// ofLoad has no sample for a row without a load, or with one whose numbers describe its generator.
 func ofLoad(of func(Row) (sample, bool)) func(*Combination, Row) (sample, bool) {
 	return func(_ *Combination, r Row) (sample, bool) {
-		if r.Load == nil {
+		if r.Load == nil || r.generatorFellBehind() {
 			return sample{}, false
 		}
 		return of(r)

@@ -78,6 +78,7 @@ func (m measure) inRegion(region string) measure {
 		l := r.LatencyByRegion[region]
 		r.Load = &Load{
 			P50Seconds: l.P50Seconds, P50IsLowerBound: l.P50IsLowerBound, P99Seconds: l.P99Seconds, P99IsLowerBound: l.P99IsLowerBound,
+			GeneratorFellBehind: r.generatorFellBehind(),
 		}
 		return ofWholeLoad(c, r)
 	}

@@ -58,6 +58,9 @@ type Load struct {
 
 	PerSecond *float64 `json:"perSecond,omitempty"` // in the step's own blocks; a step of length 0 has none
 
+	// GeneratorFellBehind marks numbers that describe the generator, and not the network.
+	GeneratorFellBehind bool `json:"generatorFellBehind,omitempty"`
+
 	P50Seconds      float64 `json:"p50Seconds,omitempty"`
 	P50IsLowerBound bool    `json:"p50IsLowerBound"`
 	P99Seconds      float64 `json:"p99Seconds,omitempty"`
@@ -65,6 +68,8 @@ type Load struct {
 }
 
 func (r Row) hasRate() bool { return r.Load != nil && r.Load.PerSecond != nil }
+
+func (r Row) generatorFellBehind() bool { return r.Load != nil && r.Load.GeneratorFellBehind }
 
 // committedInStep counts the transfers in the step's own blocks.
 func (r Row) committedInStep() float64 {
@@ -114,7 +119,7 @@ func (r *Row) setNumbers(s *v1alpha1.TestStepStatus) {
 
 	if l := s.Load; l != nil {
 		r.Load = &Load{
-			Sent: l.Sent, Committed: l.Committed, Waiting: l.Waiting,
+			Sent: l.Sent, Committed: l.Committed, Waiting: l.Waiting, GeneratorFellBehind: l.GeneratorFellBehind,
 			P50Seconds: l.P50.Seconds(), P50IsLowerBound: l.P50IsLowerBound,
 			P99Seconds: l.P99.Seconds(), P99IsLowerBound: l.P99IsLowerBound,
 		}

@@ -86,7 +86,8 @@ func (r ramp) highestSustained(step int) string {
 		rows := slices.DeleteFunc(c.rowsOf(step), func(row Row) bool { return !row.hasRate() })
 		rate := r.rates[i]
 
-		hasMissed := slices.ContainsFunc(rows, func(row Row) bool { return !isSustained(row, rate) })
+		hasMissed := slices.ContainsFunc(rows, func(row Row) bool { return !isSustained(row, rate) && !row.generatorFellBehind() })
+		wasNotOffered := slices.ContainsFunc(rows, func(row Row) bool { return !isSustained(row, rate) && row.generatorFellBehind() })
 		mayBeCutShort := slices.ContainsFunc(rows, func(row Row) bool { return row.Verdict != v1alpha1.VerdictPassed })
 		isUnknown := len(rows) == 0 || len(rows) < len(c.Runs) || mayBeCutShort
 
@@ -95,6 +96,8 @@ func (r ramp) highestSustained(step int) string {
 			return fmt.Sprint("below ", rate)
 		case hasMissed:
 			return fmt.Sprintf("%d, but not %d", r.rates[i-1], rate)
+		case wasNotOffered:
+			return fmt.Sprintf("%s (%s at %d)", highest, generatorMark, rate)
 		case isUnknown:
 			return highest
 		}

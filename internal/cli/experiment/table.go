@@ -13,6 +13,12 @@ const lowerBoundMark = ">="
 
 const lowerBoundLegend = lowerBoundMark + " marks a lower bound: the age of transfers that still wait."
 
+// generatorMark is in the cells of runs whose load generator fell behind by its own fault.
+const generatorMark = "generator behind"
+
+const generatorLegend = generatorMark + ": it could not offer the rate, so the load figures omit that run. " +
+	"Raise spec.load.resources in a cluster, or lower the rate on a laptop."
+
 // noValue fills the cell of a measure that no run has.
 const noValue = "-"
 
@@ -64,7 +70,26 @@ func (e *Experiment) Table() Table {
 	if t.hasLowerBound(len(measures)) {
 		t.Legend = append(t.Legend, lowerBoundLegend)
 	}
+	if e.hasLateGenerator() {
+		t.Legend = append(t.Legend, generatorLegend)
+	}
 	return t
+}
+
+func (e *Experiment) hasLateGenerator() bool {
+	return slices.ContainsFunc(e.Rows(""), func(r Row) bool { return !r.isFinal && r.generatorFellBehind() })
+}
+
+// generatorNote returns a text such as " (generator behind in 2)", or an empty one if all generators kept up.
+func (e *Experiment) generatorNote(rows []Row) string {
+	switch late := slices.DeleteFunc(rows, func(r Row) bool { return r.isFinal || !r.generatorFellBehind() }); {
+	case len(late) == 0:
+		return ""
+	case e.Repeats == 1:
+		return " (" + generatorMark + ")"
+	default:
+		return fmt.Sprintf(" (%s in %d)", generatorMark, len(late))
+	}
 }
 
 func header(factors []Factor, more ...string) []string {
@@ -84,7 +109,7 @@ func (e *Experiment) linesOf(c *Combination, measures []measure) (lines []Line) 
 			continue
 		}
 
-		cells := slices.Concat(c.Levels, []string{row.Step, e.count(c.verdictsOf(step))})
+		cells := slices.Concat(c.Levels, []string{row.Step, e.count(c.verdictsOf(step)) + e.generatorNote(c.rowsOf(step))})
 		for _, m := range measures {
 			cells = append(cells, c.cell(m, step))
 		}

@@ -19,7 +19,8 @@ const maxBlocks = 512
 // stats account for all transfers of a timetable. Transfers are sent in its order.
 type stats struct {
 	timetable
-	totals nettest.LoadTotals // without Due and Waiting, which depend on the time
+	totals nettest.LoadTotals // without Due, Late, JustSent and Waiting, which depend on the time
+	late   lateness
 
 	isStopped bool
 	required  int64 // number of transfers that must be committed: those that were sent before the stop
@@ -62,11 +63,13 @@ func (g *Generator) Observe(stop bool, now time.Time) (*nettest.Load, error) {
 		return nil, errors.New("the mints that fund the accounts are not committed")
 	}
 	s.isStopped = s.isStopped || stop
+	s.countLate(now)
 
 	load := &nettest.Load{Totals: s.totalsWithUnsent(now)}
 	load.Totals.Regions = g.observeRegions(now)
 	for _, sender := range g.senders {
 		load.Pending += countBelow(sender.pending, s.required)
+		load.Totals.JustSent += countSentAfter(sender.pending, now.Add(-time.Second))
 
 		for rest := sender.pending; len(rest) > 0; {
 			oldest := rest[0].number
@@ -95,10 +98,15 @@ func countBelow(sorted []*transfer, number int64) int {
 	return sort.Search(len(sorted), func(i int) bool { return sorted[i].number >= number })
 }
 
+func countSentAfter(sorted []*transfer, since time.Time) int64 {
+	return int64(len(sorted) - sort.Search(len(sorted), func(i int) bool { return sorted[i].firstSent.After(since) }))
+}
+
 // totalsWithUnsent returns a copy of the totals, in which the transfers that were not sent are waiting.
 func (s *stats) totalsWithUnsent(now time.Time) *nettest.LoadTotals {
 	totals := s.totals
 	totals.Due = s.dueCount(now)
+	totals.Late = s.late.count
 	totals.Latency = slices.Clone(totals.Latency)
 	totals.Blocks = slices.Clone(totals.Blocks)
 
