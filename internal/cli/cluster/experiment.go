@@ -24,15 +24,10 @@ const quotaTimeout = 10 * time.Minute
 
 // experimentDriver implements test.Cluster.
 type experimentDriver struct {
-	cluster      *cluster
-	newSuffix    func() string
-	quotaTimeout time.Duration
+	cluster *cluster
+	timeout time.Duration // of --timeout; 0: each run has a limit that follows from its steps
 
 	checkedNamespaces sync.Map
-}
-
-func newExperimentDriver(c *cluster) *experimentDriver {
-	return &experimentDriver{cluster: c, newSuffix: randomSuffix, quotaTimeout: quotaTimeout}
 }
 
 // The name of a temporary network begins like that in the files. Its suffix has 50 random bits.
@@ -48,7 +43,7 @@ func (d *experimentDriver) newRun(c test.ClusterCase) (*temporaryRun, error) {
 	prefix := c.Network.Name[:min(len(c.Network.Name), maxNetworkName-len("-")-suffixLength)]
 
 	own := *d.cluster
-	own.network = strings.TrimRight(prefix, "-") + "-" + d.newSuffix()
+	own.network = strings.TrimRight(prefix, "-") + "-" + randomSuffix()
 
 	// The garbage collector would delete a network whose owner is in another namespace.
 	for _, namespace := range []string{c.Test.Namespace, c.Network.Namespace} {
@@ -120,8 +115,8 @@ func (d *experimentDriver) Run(ctx context.Context, c test.ClusterCase, r *testr
 	}
 
 	p.Print("test %s: temporary network %s", r.Test.Name, run.cluster.network)
-	if err = run.createWithinQuota(ctx, d.quotaTimeout, p); err == nil {
-		err = run.follow(ctx, r, p)
+	if err = run.createWithinQuota(ctx, quotaTimeout, p); err == nil {
+		err = run.follow(ctx, cmp.Or(d.timeout, defaultTimeout([]*testreport.Run{r})), r, p)
 	}
 	if err != nil {
 		r.Abort(err.Error())

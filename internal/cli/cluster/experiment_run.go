@@ -31,7 +31,7 @@ import (
 
 const (
 	quotaRetryDelay = 5 * time.Second
-	// deleteTimeout limits the request that follows a Ctrl-C.
+	// deleteTimeout limits the requests that follows a Ctrl-C.
 	deleteTimeout = 30 * time.Second
 	// cleanupTimeout limits the wait for pods and claims. It exceeds the time that a cloud takes to detach a volume.
 	cleanupTimeout = 10 * time.Minute
@@ -168,8 +168,8 @@ func (r *temporaryRun) createObject(ctx context.Context, object any, flags []str
 }
 
 // follow copies the status of the test into a run until it has a verdict.
-func (r *temporaryRun) follow(ctx context.Context, run *testreport.Run, p *testreport.Progress) error {
-	waiting, cancel := withVerdictTimeout(ctx, defaultTimeout([]*testreport.Run{run}))
+func (r *temporaryRun) follow(ctx context.Context, timeout time.Duration, run *testreport.Run, p *testreport.Progress) error {
+	waiting, cancel := withVerdictTimeout(ctx, timeout)
 	defer cancel()
 
 	t := &v1alpha1.PosTest{Name: r.name(), UID: r.testUID}
@@ -229,14 +229,17 @@ func (r *temporaryRun) cleanUp(ctx context.Context, p *testreport.Progress) erro
 	return ignoreInterruption(ctx, err)
 }
 
-// delete also covers a request to create that was interrupted, and whose result is therefore unknown.
+// delete also covers a request to create that was interrupted, and whose result is therefore unknown. It repeats a request that
+// fails, because a terminal sends Ctrl-C to kubectl, too.
 func (r *temporaryRun) delete(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), deleteTimeout)
 	defer cancel()
 
 	selector := "--selector=" + v1alpha1.LabelExperiment + "=" + r.name()
-	_, err := r.cluster.output(ctx, "delete", testResource+","+networkResource, selector, "--ignore-not-found", "--wait=false")
-	return err
+	return poll(ctx, func(string) {}, func() (string, error) {
+		_, err := r.cluster.output(ctx, "delete", testResource+","+networkResource, selector, "--ignore-not-found", "--wait=false")
+		return "", err
+	})
 }
 
 // findRemains returns the pods and claims of the network.

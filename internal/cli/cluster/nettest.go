@@ -137,7 +137,7 @@ func (f *testCommand) runExperiments(ctx context.Context, cmd *cobra.Command) ([
 	cmd.SetContext(ctx)
 	defer cmd.SetContext(untimed)
 
-	runs, err := f.RunExperiments(cmd, newExperimentDriver(f.cluster), f.cluster.flags())
+	runs, err := f.RunExperiments(cmd, &experimentDriver{cluster: f.cluster, timeout: f.timeout}, f.cluster.flags())
 	if hasTimedOut := ctx.Err() != nil && untimed.Err() == nil; err != nil && hasTimedOut {
 		err = fmt.Errorf("%w: %w", context.Cause(ctx), err)
 	}
