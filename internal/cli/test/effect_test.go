@@ -31,6 +31,7 @@ func TestOnlyFactorsWithoutEffectAreRefused(t *testing.T) {
 
 	const nowhere, withProcesses, everywhere = 0, 1, 2
 	const addsNode = ` | steps.look.apply=[{validators: [{name: cat, stake: 1}]}]`
+	const onTheMoon = " | validators.ann.region=moon | validators.ben.region=europe"
 	effects := map[string]int{
 		"builder.when=true,false":                           nowhere,
 		"builder.when=false":                                everywhere,
@@ -65,6 +66,8 @@ func TestOnlyFactorsWithoutEffectAreRefused(t *testing.T) {
 		"steps.look.for=1s,1000ms":                          nowhere,
 		"steps.look.apply.builder.interval=1s,2s":           everywhere,
 		"steps.look.apply.builder.interval=1s,1000ms":       nowhere,
+
+		"regions=[[{name: moon, roundTrips: {europe: 10ms}}], [{name: moon, roundTrips: {europe: 20ms}}]]" + onTheMoon: everywhere,
 	}
 
 	for factors, effect := range effects {

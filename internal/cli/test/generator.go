@@ -64,12 +64,9 @@ func unpinnedTemplate(spec *v1alpha1.PosNetworkSpec) any {
 	return template
 }
 
-// editLoad applies values of --load to a test.
+// editLoad applies values of --load to a test. One without a load gets none, unless they have a rate: the command that repeats
+// a run has the generator of its test, and also runs the other tests of the files.
 func editLoad(t *v1alpha1.PosTest, texts []string) error {
-	if len(texts) == 0 {
-		return nil
-	}
-
 	var settings []manifest.Setting
 	for _, text := range texts {
 		path, value, _ := strings.Cut(text, "=")
@@ -79,8 +76,14 @@ func editLoad(t *v1alpha1.PosTest, texts []string) error {
 		settings = append(settings, manifest.Setting{Path: path, Value: value})
 	}
 
+	if hasLoad := t.Spec.Load != nil || slices.ContainsFunc(texts, setsRate); len(settings) == 0 || !hasLoad {
+		return nil
+	}
+
 	if err := manifest.EditLoad(t, settings); err != nil {
 		return usage.Errorf("cannot change the load of test %s: %v", t.Name, err)
 	}
 	return nil
 }
+
+func setsRate(load string) bool { return strings.HasPrefix(load, "rate=") }
