@@ -96,9 +96,9 @@ var limitChecks = map[string][]limitCheck{
 		elsewhere, // client, test/javascript and test/python
 		elsewhere, // client
 	},
-	"response of a server to `lab check`": {elsewhere, elsewhere}, // internal/cli/lab/dialogue
-	"servers of the [second lab]":         {elsewhere, elsewhere}, // internal/cli/lab and internal/cli/lab/server
-	"[experiment]":                        {elsewhere, elsewhere}, // internal/cli/test
+	"response of a server to `lab check`": {elsewhere, elsewhere},            // internal/cli/lab/dialogue
+	"servers of the [second lab]":         {elsewhere, elsewhere},            // internal/cli/lab and internal/cli/lab/server
+	"[experiment]":                        {elsewhere, elsewhere, elsewhere}, // internal/cli/test
 	"all files of `call -f`": {
 		refuses("more than %d bytes", requests(func(n int) []string { return []string{"{}", "{}" + strings.Repeat(" ", n-4)} })),
 		refuses("more than %d requests", requests(func(n int) []string { return []string{"{}", strings.Repeat("{}", n-1)} })),

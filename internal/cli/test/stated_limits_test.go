@@ -9,4 +9,5 @@ import (
 func TestManualStatesTheLimits(t *testing.T) {
 	limitstest.Expect(t, "[experiment]", 0, maxCombinations)
 	limitstest.Expect(t, "[experiment]", 1, maxReportedSeeds)
+	limitstest.Expect(t, "[experiment]", 2, maxParallel)
 }
