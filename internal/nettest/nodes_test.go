@@ -1,6 +1,7 @@
 package nettest_test
 
 import (
+	"maps"
 	"testing"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -84,6 +85,24 @@ func TestNodeLag(t *testing.T) {
 
 		if got := p.values["lag"]; got != tt.want {
 			t.Errorf("%s: lag is %v, want %d", name, got, tt.want)
+		}
+	}
+}
+
+func TestEachStepKeepsItsStakes(t *testing.T) {
+	p := newPollFixture(t, "steps: [{name: a, for: 2s}, {name: b, for: 2s}, {name: c, for: 2s}]")
+	dave := &p.Status.ValidatorStatuses[3]
+
+	p.begin("b")
+	dave.EffectiveStake = 21
+	p.begin("c")
+	dave.EffectiveStake = 22
+	p.finish()
+
+	for i, ofDave := range []int64{20, 21, 22, 22} { // the last step is posnet's own
+		want := map[string]int64{"alice": 30, "bob": 27, "carol": 23, "dave": ofDave}
+		if got := p.result.Steps[i].Stake; !maps.Equal(got, want) {
+			t.Errorf("step %d has the stakes %v, want %v", i, got, want)
 		}
 	}
 }
