@@ -60,6 +60,7 @@ var limitChecks = map[string][]limitCheck{
 	},
 	"`PosTest`": {
 		elsewhere, // controllers/internal/speclimits
+		elsewhere, // controllers/internal/speclimits
 		refuses("%d items", manifests(func(n int) []string { return []string{testOfSteps(numbered("{name: s%d, for: 1s},", n))} })),
 		refuses("%d", manifests(func(n int) []string { return []string{testOfMeasures(numbered("m%d: blocks,", n))} })),
 		refuses("%d letters", manifests(func(n int) []string { return []string{testOfMeasures(strings.Repeat("m", n) + ": blocks")} })),

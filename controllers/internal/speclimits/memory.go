@@ -30,6 +30,9 @@ const (
 	// maxTestBytes of a test's spec in JSON. It is twice the size of 50 steps that each change 100 stakes. The cache keeps
 	// a test as maps, which take up to 40 times as much.
 	maxTestBytes = 512 << 10
+	// maxStoredTestBytes of a test with its status and annotations. etcd stores 1,536 KiB by default. The rest is for the growth
+	// of one observation, the verdict, and the managed fields, which the cache lacks.
+	maxStoredTestBytes = 1408 << 10
 )
 
 // largeField is a field whose size the schema does not limit enough.
@@ -140,4 +143,16 @@ func CheckTest(spec *v1alpha1.PosTestSpec) field.ErrorList {
 	}
 
 	return nil
+}
+
+// CheckStoredTest returns an error if a test must end, because its next status may be too large to store. A test whose status
+// cannot be written would keep its faults forever.
+func CheckStoredTest(t *v1alpha1.PosTest) error {
+	text, err := json.Marshal(t)
+	if err == nil && len(text) > maxStoredTestBytes {
+		const format = "the test has %d KiB with its status, and the limit is %d KiB: split the test"
+		return fmt.Errorf(format, len(text)>>10, maxStoredTestBytes>>10)
+	}
+
+	return err
 }

@@ -93,6 +93,7 @@ func (r *Runner) unfinishedTests(
 	for _, u := range tests {
 		t, decodeErrors := stored.Decode[v1alpha1.PosTest](u)
 		sizeErrors := speclimits.CheckTest(&t.Spec)
+		storageError := speclimits.CheckStoredTest(t)
 		logAnnotationError(ctx, t, r.recordRun(ctx, t, n))
 
 		switch record := recordOf(t); {
@@ -103,6 +104,8 @@ func (r *Runner) unfinishedTests(
 			errs = errors.Join(errs, r.abortTest(ctx, t, statustext.Errors(decodeErrors)))
 		case len(sizeErrors) > 0 && !hasBegun(t): // one that an earlier release has begun continues
 			errs = errors.Join(errs, r.abortTest(ctx, t, statustext.Errors(sizeErrors)))
+		case storageError != nil:
+			errs = errors.Join(errs, r.abortTest(ctx, t, storageError.Error()))
 		default:
 			unfinished = append(unfinished, t)
 		}
