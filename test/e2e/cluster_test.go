@@ -27,6 +27,7 @@ func TestCluster(t *testing.T) {
 	w.run(t, "access", testDefaultAccess)
 	w.run(t, "nodeport", testNodePort)
 	w.run(t, "fork", testFork)
+	w.withNamespace(t, "studies").run(t, "experiment", testExperiment)
 	w.withNamespace(t, "team").run(t, "helm", testHelm)
 
 	// These run the samples of network tests, whose steps wait for minutes and have deadlines in real time.
