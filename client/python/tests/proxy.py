@@ -31,7 +31,7 @@ class Proxy(socketserver.ThreadingTCPServer):
 
     def forward(self, request):
         with socket.create_connection(self.target) as node, node.makefile("rb") as response:
-            node.sendall(request)
+            node.sendall(request.replace(b"\r\n", b"\r\nConnection: close\r\n", 1))  # the response repeats it
             return response.read()
 
     def once(self, op, respond):

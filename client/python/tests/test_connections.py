@@ -1,4 +1,4 @@
-"""The client of a started network keeps connections, and no caller can tell. All others close theirs."""
+"""The client of a started network keeps connections, and no caller can tell. All others keep one during a call."""
 
 import http.client
 import json
@@ -10,13 +10,15 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from types import SimpleNamespace
 from urllib.error import HTTPError
 from urllib.request import ProxyHandler, build_opener
 
 import pytest
 
-from posnet import Client, Key, UnknownOutcomeError, _connections
+from posnet import Client, Key, NotYetError, RejectedError, UnknownOutcomeError, _connections, _node
 from posnet._node import create_node
+from posnet._senders import lock_sender
 from posnet.testing import Network
 
 
@@ -121,6 +123,68 @@ def test_a_gateway_of_the_user_gets_json_and_no_idle_connection(gateway, monkeyp
     gateway.await_open(0)
 
 
+@pytest.mark.parametrize(
+    "call",
+    [
+        lambda client, payer: client.transfer(payer, "label:shop", 1, wait=False),
+        lambda client, payer: client.mint(payer, 1, wait=False),
+        lambda client, payer: client.delegate(payer, "alice", 10, wait=False),
+        lambda client, payer: client.history(payer),
+        lambda client, payer: client.block(1),
+        lambda client, payer: client.balance("alice"),
+        lambda client, payer: client.events(),
+    ],
+)
+def test_the_requests_of_a_call_share_a_connection(gateway, payer, call):
+    client = Client(gateway.address)
+    gateway.requests.clear()
+    call(client, payer)
+
+    assert len(gateway.requests) > len(gateway.ports()) == 1
+    gateway.await_open(0)
+
+
+def test_a_failed_call_leaves_no_connection(gateway, payer, shop):
+    with pytest.raises(RejectedError):
+        Client(gateway.address).transfer(payer, shop, 1001)
+
+    gateway.await_open(0)
+
+
+def test_no_connection_is_open_during_a_callback(gateway, payer, shop):
+    def on_pending(pending):
+        gateway.await_open(0)
+        Client(gateway.address).balance(payer)
+        gateway.await_open(0)
+
+    Client(gateway.address).transfer(payer, shop, 1, on_pending=on_pending, wait=False)
+
+
+def test_no_connection_is_open_during_a_pause(gateway, monkeypatch):
+    pauses = []
+    monkeypatch.setattr(_node, "time", SimpleNamespace(sleep=lambda _: pauses.append(gateway.await_open(0))))
+
+    with pytest.raises(NotYetError):
+        Client(gateway.address).wait_height(10**9, timeout=0.5)
+
+    assert pauses
+
+
+def test_no_connection_is_open_while_a_call_waits_for_its_key(gateway, payer, shop):
+    client = Client(gateway.address)
+    has_status = threading.Event()
+    gateway.before_response = lambda op: has_status.set()
+
+    with ThreadPoolExecutor(1) as pool:
+        with lock_sender(client._node, payer.account, lambda: None):
+            payment = pool.submit(client.transfer, payer, shop, 1, wait=False)
+            assert has_status.wait(60)
+            gateway.await_open(0)
+            assert [op for _, op in gateway.requests] == ["status", "status"]  # the wait has not timed out
+
+        assert payment.result()["record"]["amount"] == 1
+
+
 def test_a_started_network_keeps_its_connection(solo, monkeypatch):
     monkeypatch.setattr(_connections, "_MAX_AGE", 3600)
     solo.reset()  # replaces the client, and ends the earlier connections
@@ -181,8 +245,9 @@ def test_a_read_survives_the_loss_of_a_reused_connection(gateway):
     assert client.status()["networkId"] == client.network_id
 
 
-def test_a_merge_is_sent_once(gateway, client, payer, shop):
-    hasty = keeping_client(gateway, timeout=0)
+@pytest.mark.parametrize("keeps_connections", [True, False])
+def test_a_merge_is_sent_once(gateway, client, payer, shop, keeps_connections):
+    hasty = keeping_client(gateway, timeout=0) if keeps_connections else Client(gateway.address, timeout=0)
     gateway.lose_next_response("merge")
 
     with pytest.raises(UnknownOutcomeError) as caught:

@@ -7,7 +7,7 @@ from contextlib import suppress
 
 import pytest
 
-from posnet import Client, Key, ResetError, UnreachableError, _http, _node
+from posnet import Client, Key, RejectedError, ResetError, UnreachableError, _http, _node
 from proxy import Proxy
 
 
@@ -71,8 +71,8 @@ def test_a_read_notices_a_revert_and_a_reset(solo, drops_header):
     ],
     ids=["slow head", "huge length", "huge chunk", "endless redirect"],
 )
-@pytest.mark.parametrize("keeps_connections", [False, True])
-def test_a_response_that_does_not_end(monkeypatch, head, part, keeps_connections):
+@pytest.mark.parametrize("uses_urllib", [False, True])
+def test_a_response_that_does_not_end(monkeypatch, head, part, uses_urllib):
     def respond():
         with suppress(OSError), server.accept()[0] as connection:
             connection.sendall(head)
@@ -80,12 +80,12 @@ def test_a_response_that_does_not_end(monkeypatch, head, part, keeps_connections
                 connection.sendall(part)
 
     monkeypatch.setattr(_http, "MAX_RESPONSE_SIZE", 1 << 20)
+    monkeypatch.setattr(_node, "is_intercepted", lambda: uses_urllib)
     ended = threading.Event()
 
     with socket.create_server(("127.0.0.1", 0)) as server:
         threading.Thread(target=respond, daemon=True).start()
         node = _node.create_node(f"127.0.0.1:{server.getsockname()[1]}", "")
-        node.keeps_connections = keeps_connections
 
         with pytest.raises(UnreachableError):
             node.request_after_block("pool")  # it has the shortest timeout
@@ -95,3 +95,16 @@ def test_a_response_that_does_not_end(monkeypatch, head, part, keeps_connections
 def test_a_key_accepts_the_line_of_an_export():
     key = Key.generate()
     assert Key(key.secret + "\n").secret == Key(key.secret + "\r\n").secret == key.secret
+
+
+def test_an_unpayable_transfer_reads_the_pool_once(solo, shop):
+    with Proxy(solo.urls[0]) as proxy:
+        ops = count_requests(proxy)
+        client = Client(proxy.address)
+
+        with pytest.raises(RejectedError, match="has 0"):
+            client.transfer(shop, "dev1", 1, wait=False)
+        assert ops.count("pool") == 1
+
+        solo.client.transfer("dev0", shop, 1, wait=False)
+        assert client.transfer(shop, "dev1", 1, wait=False)["record"]["amount"] == 1

@@ -19,6 +19,7 @@ from ._arguments import (
     excerpt,
 )
 from ._bookmark import OnHeight
+from ._connections import sharing_connection
 from ._errors import NotFoundError, NotYetError, RejectedError
 from ._node import Node, create_node, describe_progress, retry
 from ._origin import Origin
@@ -151,6 +152,7 @@ class Client:
         on_pending: OnPending | None = ...,
         wait: Literal[False],
     ) -> JSON: ...
+    @sharing_connection()
     def delegate(
         self,
         key: Key | str,
@@ -187,6 +189,7 @@ class Client:
         on_pending: OnPending | None = ...,
         wait: Literal[False],
     ) -> JSON: ...
+    @sharing_connection()
     def undelegate(
         self,
         key: Key | str,
@@ -243,10 +246,12 @@ class Client:
         self.status()
         return self._node.height
 
+    @sharing_connection()
     def balance(self, account: Key | str) -> int:
         """Returns the tokens that an account can spend."""
         return int(self.call("balance", account=self._find_account(account))["balance"])
 
+    @sharing_connection()
     def block(self, height: SupportsIndex) -> Block:
         """Returns a block, or raises NotYetError. The first has height 1."""
         height = check_integer("height", height)
@@ -254,6 +259,7 @@ class Client:
 
         return parse_block(self.call("block", height=height, ids=True, times=True))
 
+    @sharing_connection()
     def record(self, record_id: str) -> Record:
         """Returns a final record. No error of this method makes it safe to pay again: only resolve decides that."""
         try:
@@ -273,6 +279,7 @@ class Client:
 
         return parse_record(found)
 
+    @sharing_connection()
     def history(self, account: Key | str, *, start: SupportsIndex | None = 1, limit: int | None = None) -> list[Record]:
         """Returns the records of an account since the height `start`, the newest first."""
         first = check_start(start)
@@ -293,6 +300,7 @@ class Client:
 
         return retry(attempt, self.timeout)
 
+    @sharing_connection()
     def validator(self, name_or_key: str) -> JSON:
         """Returns a validator's entry in the operation staking, or without staking in validators."""
         return self._find_validator(self._node, name_or_key)
@@ -319,11 +327,13 @@ class Client:
             except NotFoundError:
                 raise ValueError(f"{error}; no validator has that name either") from None
 
+    @sharing_connection()
     def delegations(self, account: Key | str) -> list[Delegation]:
         """Returns an entry for each validator with which the account has tokens."""
         response = self.call("delegations", account=self._find_account(account))
         return [parse_delegation(entry) for entry in response["delegations"]]
 
+    @sharing_connection()
     def events(
         self,
         kinds: str | Sequence[str] | None = None,

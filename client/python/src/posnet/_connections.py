@@ -1,9 +1,13 @@
-"""HTTP connections that stay open, to the nodes that the test helper has started. They make a transfer a third quicker.
+"""Reuses HTTP connections to this host. That makes a transfer a third quicker.
 
-Any other address can be a user's gateway, which may serve one connection at a time, or wait for its end.
+Those to the nodes that the test helper has started stay open. All clients of a process share them, so a client has
+nothing to close.
 
-All clients of a process share the connections, so a client has nothing to close.
-No lock guards them, because a fork or a signal handler could find it locked. A thread owns what it removes from _idle.
+Any other address can be a user's gateway, which may serve one connection at a time. So only consecutive requests of
+one call share a connection. It is closed before the call returns, pauses, runs a callback, or waits for another thread.
+
+No lock guards the lists of idle connections, because a fork or a signal handler could find it locked. A thread owns
+what it removes from a list.
 """
 
 from __future__ import annotations
@@ -12,11 +16,14 @@ import atexit
 import http.client
 import os
 import socket
-from contextlib import suppress
-from urllib.parse import SplitResult, urlsplit
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from contextvars import ContextVar
+from urllib.parse import urlsplit
 
+from ._address import Address
 from ._clock import monotonic
-from ._http import CHAIN_HEADER, LimitedResponse, Reply
+from ._http import LimitedResponse, Reply
 
 # Seconds for which a connection is reused. This is far below a node's idle timeout, which could cut off a merge.
 _MAX_AGE = 1
@@ -26,10 +33,10 @@ class _Connection:
     # A node accepts 256 connections, which the processes of a test run share. Beyond this, the oldest is closed.
     max_idle = 8
 
-    def __init__(self, url: SplitResult, timeout: float) -> None:
-        self.key = (os.getpid(), url.netloc)  # a server written in C can fork without running Python's hooks
+    def __init__(self, host: str, timeout: float) -> None:
+        self.key = (os.getpid(), host)  # a server written in C can fork without running Python's hooks
         self.expiry = monotonic() + _MAX_AGE
-        self.http = http.client.HTTPConnection(url.netloc, timeout=timeout)
+        self.http = http.client.HTTPConnection(host, timeout=timeout)
         self.http.response_class = LimitedResponse
         self.http.connect()
 
@@ -45,25 +52,59 @@ class _Connection:
 
         return False
 
-    def send(self, path: str, body: bytes, headers: dict[str, str], timeout: float) -> Reply:
-        """Leaves the connection idle. An error closes it, because a late response must not reach another request."""
+    def send(self, address: Address, body: bytes, headers: dict[str, str], timeout: float) -> Reply:
+        """An error closes the connection, because a late response must not reach another request."""
+        __tracebackhide__ = True  # the query and the headers of the address can have secrets
+
+        target = urlsplit(address.http_url)._replace(scheme="", netloc="").geturl()
         try:
             self.http.sock.settimeout(timeout)
-            self.http.request("POST", path, body, headers)
+            self.http.request("POST", target, body, {**headers, **address.headers})
             with self.http.getresponse() as response:
                 text = response.read()
         except BaseException:
             self.http.close()
             raise
 
-        if not response.will_close:  # otherwise getresponse has closed it
-            _idle.append(self)
-            _close_surplus(self.max_idle)
-
-        return Reply(response.status, text, response.getheader(CHAIN_HEADER))
+        return Reply(response.status, text, response.headers)
 
 
+# The connections to started nodes.
 _idle: list[_Connection] = []
+
+# The connection of the running call, if it has one. None means that requests share nothing.
+_shared: ContextVar[list[_Connection] | None] = ContextVar("connections", default=None)
+
+
+@contextmanager
+def sharing_connection() -> Iterator[None]:
+    """Surrounds or decorates a call, whose requests then share a connection. The outermost use closes it."""
+    if _shared.get() is not None:
+        yield
+        return
+
+    token = _shared.set([])
+    try:
+        yield
+    finally:
+        close_shared()
+        _shared.reset(token)
+
+
+@contextmanager
+def outside_call() -> Iterator[None]:
+    """Surrounds a callback, which can take long, and can make calls of its own."""
+    close_shared()
+    token = _shared.set(None)
+    try:
+        yield
+    finally:
+        _shared.reset(token)
+
+
+def close_shared() -> None:
+    """Must precede each wait of a call."""
+    _close_surplus(_shared.get() or [], 0)
 
 
 def is_intercepted() -> bool:
@@ -74,29 +115,43 @@ def is_intercepted() -> bool:
     return any(getattr(part, "__module__", "") != home for part, home in [*parts, (socket.socket, "socket")])
 
 
-def post(url: str, body: bytes, headers: dict[str, str], timeout: float, *, may_repeat: bool) -> Reply:
+def post(
+    address: Address, body: bytes, headers: dict[str, str], timeout: float, *, may_repeat: bool, outlasts_call: bool
+) -> Reply:
     """Returns the response to a request.
 
     The node can close an idle connection just as a request arrives. With may_repeat, a new connection then repeats it.
     """
-    parts = urlsplit(url)
+    host = urlsplit(address.http_url).netloc
+    idle = _idle if outlasts_call else _shared.get()
 
-    if connection := _take_idle(parts.netloc):
+    def send(connection: _Connection) -> Reply:
+        reply = connection.send(address, body, headers, timeout)
+        if idle is not None and connection.http.sock:  # a response can announce the end of its connection
+            idle.append(connection)
+            _close_surplus(idle, connection.max_idle)
+        else:
+            connection.http.close()
+
+        return reply
+
+    if connection := _take_idle(idle or [], host):
         try:
-            return connection.send(parts.path, body, headers, timeout)
+            return send(connection)
         except ConnectionError:
             if not may_repeat:
                 raise
 
-    return _Connection(parts, timeout).send(parts.path, body, headers, timeout)
+    close_shared()  # the call has selected another node
+    return send(_Connection(host, timeout))
 
 
-def _take_idle(host: str) -> _Connection | None:
+def _take_idle(idle: list[_Connection], host: str) -> _Connection | None:
     key = (os.getpid(), host)
 
-    for connection in [connection for connection in _idle[::-1] if connection.key == key]:
+    for connection in [connection for connection in idle[::-1] if connection.key == key]:
         try:
-            _idle.remove(connection)
+            idle.remove(connection)
         except ValueError:  # another thread was faster
             continue
 
@@ -107,18 +162,18 @@ def _take_idle(host: str) -> _Connection | None:
     return None
 
 
-def _close_surplus(limit: int) -> None:
+def _close_surplus(idle: list[_Connection], limit: int) -> None:
     with suppress(IndexError):  # another thread was faster
-        while len(_idle) > limit:
-            _idle.pop(0).http.close()
+        while len(idle) > limit:
+            idle.pop(0).http.close()
 
 
 @atexit.register
 def _stop_reuse() -> None:
     """Prevents a ResourceWarning, also for the requests of exit handlers that run later."""
     _Connection.max_idle = 0
-    _close_surplus(0)
+    _close_surplus(_idle, 0)
 
 
 if hasattr(os, "register_at_fork"):  # this closes only the child's descriptors
-    os.register_at_fork(after_in_child=lambda: _close_surplus(0))
+    os.register_at_fork(after_in_child=lambda: _close_surplus(_idle, 0))

@@ -15,14 +15,16 @@ def check_funds(node: Node, sender: Sender, account: str, cost: int, *, counts_i
     """Returns the response of the operation balance, if the account can pay.
 
     With counts_income, it may spend what records in the pool pay to it. That can take two attempts: a block between the
-    requests takes a payment from the pool, although the balance lacks it.
+    requests takes a payment from the pool, although the balance lacks it. Without such a block, the pool is read once.
     """
+    income, income_height = 0, None
     for _ in range(2 if counts_income else 1):
         state = node.request("balance", account=account)
         reserved = sender.reserved_tokens(state)
         left = state["balance"] - reserved
 
-        income = _pooled_income(node, account) if counts_income and cost > left else 0
+        if counts_income and cost > left and income_height != state["head"]:
+            income, income_height = _pooled_income(node, account), state["head"]
         if cost <= max(0, left + income):
             return state
 

@@ -6,6 +6,7 @@ import io
 import socket
 from collections.abc import Callable
 from dataclasses import dataclass, field
+from email.message import Message
 from http.client import HTTPConnection, HTTPResponse
 from typing import Any
 from urllib.request import AbstractHTTPHandler, HTTPHandler, HTTPSHandler, OpenerDirector, ProxyHandler, build_opener
@@ -26,7 +27,11 @@ CHAIN_HEADER = "Posnet-Chain"
 class Reply:
     status: int
     text: bytes = field(repr=False)  # a gateway can repeat a password in it
-    chain: str | None  # the value of CHAIN_HEADER
+    headers: Message = field(repr=False)
+
+    def header(self, name: str) -> str:
+        """Returns an empty string for a missing header."""
+        return str(self.headers.get(name, ""))
 
 
 class _Meter(io.RawIOBase):

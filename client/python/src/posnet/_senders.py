@@ -6,6 +6,7 @@ import threading
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 
+from ._connections import close_shared
 from ._errors import NotYetError
 from ._node import REQUEST_TIMEOUT, Node
 from ._process_local import ProcessLocal
@@ -40,8 +41,10 @@ def lock_sender(node: Node, account: str, after_wait: Callable[[], None]) -> Ite
 
     sender = senders.setdefault((node.address.http_url, node.network_id, account), Sender())
     is_queued = not sender.lock.acquire(blocking=False)
-    if is_queued and not sender.lock.acquire(timeout=REQUEST_TIMEOUT):
-        raise NotYetError("NotYet", f"other threads are still sending records of the account {account}")
+    if is_queued:
+        close_shared()
+        if not sender.lock.acquire(timeout=REQUEST_TIMEOUT):
+            raise NotYetError("NotYet", f"other threads are still sending records of the account {account}")
 
     try:
         if is_queued:

@@ -9,6 +9,7 @@ import sys
 import time
 from collections.abc import Callable, Generator, Iterator
 from contextlib import closing
+from email.message import Message
 from functools import partial
 from typing import Any, TypeVar, Union
 
@@ -21,10 +22,12 @@ from ._arguments import check_callback, check_timeout
 from ._bookmark import HASH_DIGITS, Bookmark, OnHeight, hears_all_validators, parse_bookmark
 from ._clock import monotonic
 from ._errors import TEMPORARY, NotYetError, RejectedError, ResetError, UnreachableError
+from ._http import Reply
 from ._node import MAX_DELAY, REQUEST_TIMEOUT, Node, describe_progress, encode_request
 from ._pages import Request
 from ._responses import MAX_RESPONSE_SIZE, parse_frame, parse_response
 from ._results import JSON, Block, Event, Record
+from ._retry_after import Pauses
 
 # Seconds without a frame after which the stream checks the node and its own timeout.
 _CHECK_INTERVAL = 1
@@ -60,6 +63,7 @@ class Stream:
         self._bookmark = Bookmark(topic, (1, 0), 0, node.network_id)
         self._is_resumed = False  # from a bookmark
         self._deadline = math.inf
+        self._pauses = Pauses()
         self._reverts: int | None = None  # of the network at the first connection, or of a bookmark without a hash
 
     def items(self, parse: Callable[[JSON], Item], first: str | tuple[int, int]) -> Iterator[Item]:
@@ -110,7 +114,8 @@ class Stream:
             time.sleep(MAX_DELAY)
 
     def _subscribe(self) -> Iterator[_Step]:
-        self._node.status()
+        with self._pauses.until(self._deadline):
+            self._node.status()
         if self._reverts is None:
             self._reverts = self._node.reverts
         self._node.check_history(self._reverts)
@@ -134,6 +139,8 @@ class Stream:
             while self._node.address is address and os.getpid() == pid:
                 yield from self._receive(socket)
         except (OSError, EOFError, WebSocketException) as error:
+            if isinstance(error, InvalidStatus):
+                self._pauses.note(address, _handshake_reply(error))
             raise UnreachableError("Unreachable", f"the websocket to {address} failed: {_explain(error)}") from None
         finally:
             if socket and os.getpid() != pid:
@@ -229,6 +236,14 @@ def _request(address: Address, socket: Connection, op: str, /, **args: Any) -> J
     """Needs a websocket without a subscription, whose next frame is the response."""
     socket.send(encode_request(op, args))
     return parse_response(address, op, args, socket.recv(REQUEST_TIMEOUT))
+
+
+def _handshake_reply(error: InvalidStatus) -> Reply:
+    headers = Message()
+    for name, value in error.response.headers.raw_items():
+        headers[name] = value
+
+    return Reply(error.response.status_code, b"", headers)
 
 
 def _explain(error: Exception) -> str:

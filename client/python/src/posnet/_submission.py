@@ -10,6 +10,7 @@ from typing import TypeVar
 from ._accounts import Key
 from ._arguments import check_callback
 from ._clock import monotonic, signed_time, unsigned_time
+from ._connections import outside_call
 from ._errors import DroppedError, NotFoundError, NotYetError, PosnetError, RejectedError, UnknownOutcomeError
 from ._funds import check_funds
 from ._node import describe_progress, retry
@@ -167,7 +168,8 @@ class Submission:
         if self._node.reverts:
             pending["reverts"] = self._node.reverts
         if self._on_pending:
-            self._on_pending(copy.deepcopy(pending))
+            with outside_call():
+                self._on_pending(copy.deepcopy(pending))
             self._confirm_history()
 
         with self._writing():
