@@ -13,6 +13,7 @@ type Core struct {
 
 	voting             bool                     // whether this node is allowed to sign
 	disconnected       map[types.PublicKey]bool // disconnected validators
+	awaited            AwaitProposers
 	nextHeightMessages nextHeightBuffer
 	gossip             gossipState
 
@@ -104,6 +105,8 @@ func (c *Core) dispatch(event Event) {
 		c.onCandidateReady(e)
 	case PeerConnectionChanged:
 		c.onLinkChanged(e)
+	case AwaitProposers:
+		c.awaited = e
 	case VotingAllowed:
 		c.onVotingAllowed(e)
 	}

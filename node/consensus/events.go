@@ -82,6 +82,13 @@ type PeerConnectionChanged struct {
 	Connected bool
 }
 
+// AwaitProposers makes round 0 wait for a slow proposer: for LockstepTimeout longer, and even if it is disconnected.
+// So the speed of the nodes does not decide who wins. It replaces the previous event, and is kept across heights.
+type AwaitProposers struct {
+	UpToHeight uint64
+	Except     []types.PublicKey
+}
+
 // VotingAllowed reports whether this node may sign messages, which is initially the case. If the
 // double-sign state is uncertain, the driver sends false before the first NewHeight. The core then
 // follows without signing. After true, it signs at the current height, so true must follow the

@@ -1,6 +1,10 @@
 package consensus
 
-import "github.com/posnet/posnet/node/types"
+import (
+	"slices"
+
+	"github.com/posnet/posnet/node/types"
+)
 
 // startRound is lines 11 to 21. When all participants had a slot, the schedule is repeated after a
 // delay.
@@ -84,10 +88,21 @@ func (c *Core) enterPropose() {
 	if own := c.currentRound().signed; own.prevote || own.precommit {
 		return
 	}
-	c.setTimer(ProposeTimer, c.round, c.timeout(c.proposeTimeout))
+
+	timeout := c.timeout(c.proposeTimeout)
+	if c.awaitsProposer() {
+		timeout += LockstepTimeout
+	}
+	c.setTimer(ProposeTimer, c.round, timeout)
+
 	if c.isProposer() {
 		c.propose()
 	}
+}
+
+// awaitsProposer reports whether AwaitProposers covers the current round.
+func (c *Core) awaitsProposer() bool {
+	return c.round == 0 && c.height <= c.awaited.UpToHeight && !slices.Contains(c.awaited.Except, c.slotAt(0).Proposer)
 }
 
 func (c *Core) isProposer() bool { return c.slotAt(c.round).Proposer == c.self }

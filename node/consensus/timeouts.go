@@ -31,6 +31,10 @@ const (
 	maxSkippedGossips = 3
 )
 
+// LockstepTimeout is the time that AwaitProposers adds. It outlasts the stall of a process on a busy host, and ends
+// before posnet mine gives up.
+const LockstepTimeout = 40 * time.Second
+
 // timeout increases base for each round of this height with a timeout. The paper counts all rounds.
 // But rounds that end early because of passes, of which there can be thousands, say nothing about
 // the network delay.

@@ -66,7 +66,7 @@ func (c *Core) noProposalExpected(r *round) (cause TransitionCause, ok bool) {
 		return Passed, true
 	}
 
-	return Disconnected, proposer != c.self && c.disconnected[proposer]
+	return Disconnected, proposer != c.self && c.disconnected[proposer] && !c.awaitsProposer()
 }
 
 // checkBlock returns the validation status of a block and requests the validation if necessary. b

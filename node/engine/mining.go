@@ -21,6 +21,13 @@ func (b *Backend) Mine(ctx context.Context, order message.Mining) error {
 
 func (e *Engine) mine(order message.Mining) {
 	e.requests.Mine(order, e.clock.Now())
+
+	var awaited consensus.AwaitProposers
+	if order.Lockstep {
+		awaited = consensus.AwaitProposers{UpToHeight: order.Height, Except: order.Absent}
+	}
+	e.step(awaited)
+
 	if !e.requests.IsMined() {
 		return
 	}

@@ -16,6 +16,7 @@ func runMine(q *query) (any, error) {
 	o := &message.MiningOrder{Challenge: message.Challenge{Network: q.hash("network"), Challenge: q.hash("challenge")}}
 	q.text("signature", o.Signature.UnmarshalText)
 	q.decode("absent", "an array of the keys of validators", &o.Absent)
+	o.Lockstep = q.boolean("lockstep", false)
 	o.Height = uint64(q.integer("height"))
 	o.Duration = time.Duration(q.integerIn("duration", 0, 0, int64(types.MaxAmount)))
 	if q.err != nil {

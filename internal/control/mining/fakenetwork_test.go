@@ -32,6 +32,7 @@ type fakeNetwork struct {
 	progress []Progress
 
 	beforePoll func(poll int) // the first poll is 1
+	isLockstep bool
 }
 
 // fakeNode gets a block with each poll, as long as its last order has a duration.
@@ -100,7 +101,9 @@ func (n *fakeNetwork) run(ctx context.Context, p Progress) error {
 		return n.view
 	}
 
-	return Run(ctx, p, Options{Network: network, Report: func(p Progress) { n.progress = append(n.progress, p) }})
+	report := func(p Progress) { n.progress = append(n.progress, p) }
+
+	return Run(ctx, p, Options{Network: network, Report: report, Lockstep: n.isLockstep})
 }
 
 // link returns a link to a node that has been polled once.

@@ -80,6 +80,9 @@ type Options struct {
 	OutlastsHalts bool
 	// AwaitsBlocks returns at once when the nodes have the last block. That takes a second connection to each.
 	AwaitsBlocks bool
+	// Lockstep keeps slow nodes from changing the draws, as long as no node has a fault: the run and the validators wait for
+	// every node that is not stopped. Nodes of release 0.9.0 reject such orders.
+	Lockstep bool
 	// Connections, if set, outlast the run.
 	Connections *Connections
 }
@@ -144,6 +147,11 @@ func (r *run) step(ctx context.Context) (isDone bool, err error) {
 	r.forEach(func(l *link) { l.poll(ctx) })
 	seen := r.observe()
 
+	// A slow node needs its order and the records before the first block. Later, the others only seem to be halted.
+	if slow, isAwaited := r.awaitedNode(seen); isAwaited {
+		return false, r.awaitNode(ctx, slow, seen)
+	}
+
 	halt := seen.halt()
 	if r.progress.Target == 0 && halt == nil {
 		r.progress.Target = seen.height() + r.progress.Blocks
@@ -160,9 +168,42 @@ func (r *run) step(ctx context.Context) (isDone bool, err error) {
 	}
 
 	if !r.hasStarted {
+		start := time.Now()
 		sharePools(ctx, seen)
+
+		if r.isLockstep(seen) && time.Since(start) >= sharingTimeout { // a slow node may lack records
+			return false, nil
+		}
 	}
-	return false, r.order(ctx, seen.absent())
+	return false, r.order(ctx, seen)
+}
+
+// isLockstep reports whether the run waits for slow nodes. Under a fault, each of their turns could take the whole timeout.
+func (r *run) isLockstep(seen observation) bool {
+	return r.Lockstep && !slices.ContainsFunc(seen.responding(), observedNode.isImpaired)
+}
+
+// awaitedNode returns a node that does not respond, if the run must wait for it.
+func (r *run) awaitedNode(seen observation) (name string, isAwaited bool) {
+	i := slices.IndexFunc(seen, func(n observedNode) bool { return n.status == nil && !n.IsStopped })
+	if i < 0 || !r.isLockstep(seen) {
+		return "", false
+	}
+	return seen[i].Name, true
+}
+
+// awaitNode replaces a step while a node does not respond. The others continue up to its next turn.
+func (r *run) awaitNode(ctx context.Context, name string, seen observation) error {
+	r.advance(seen)
+	r.haltedAt = time.Time{}
+
+	if time.Since(r.advancedAt) >= stallTimeout {
+		return fmt.Errorf("%s has not responded for %v, and a chain with a seed waits for it: see its logs, or stop it", name, stallTimeout)
+	}
+	if !r.hasStarted {
+		return nil
+	}
+	return r.order(ctx, seen)
 }
 
 // finish saves the last poll if every node of the same chain has reported the last block.
@@ -278,11 +319,14 @@ func (r *run) checkLagging(seen observation) (isDone bool, err error) {
 
 // order sends or renews the orders. The first ones have no duration, so that no height starts before all nodes have
 // accepted theirs. A proposer without an order would pass on its turn.
-func (r *run) order(ctx context.Context, absent []types.PublicKey) error {
-	order := message.Mining{Height: r.progress.Target, Absent: absent}
+func (r *run) order(ctx context.Context, seen observation) error {
+	order := message.Mining{Height: r.progress.Target, Absent: seen.absent(), Lockstep: r.isLockstep(seen)}
 	if !r.hasStarted && len(r.links) > 1 {
 		if err := r.send(ctx, order); err != nil {
 			return err
+		}
+		if _, isAwaited := r.awaitedNode(r.observe()); isAwaited { // it has not accepted the order in time
+			return nil
 		}
 	}
 	r.hasStarted = true

@@ -71,6 +71,11 @@ func (o observation) absent() (keys []types.PublicKey) {
 	return keys[:min(len(keys), types.MaxValidators)]
 }
 
+// isImpaired reports whether a responding node may miss its turns for another reason than its speed.
+func (n observedNode) isImpaired() bool {
+	return n.status.Faults != nil || !n.status.Voting || n.status.VolumeFull
+}
+
 // isCutOff reports whether a fault keeps the blocks from a node.
 func (n observedNode) isCutOff() bool {
 	if n.status == nil || n.status.Halt == nil {

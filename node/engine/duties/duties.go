@@ -156,7 +156,7 @@ func New(c Config) Duties {
 		unjailer:      &unjailer{Config: &c},
 	}
 	d.build = &deferredBuild{Config: &c, stakingWait: func() time.Duration {
-		return max(d.signers.policy.wait(), d.signers.repeatWait(), d.forcedBlockWait())
+		return max(d.signers.policy.wait(), d.signers.repeatWait(), d.signers.lockstepWait(), d.forcedBlockWait())
 	}}
 	d.signers.restore()
 

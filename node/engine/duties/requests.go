@@ -49,7 +49,16 @@ func (r *Requests) applyOrder(now time.Time) {
 		r.isDue = r.isDue || age < r.order.Duration
 		r.isMined = r.isMined || age < r.order.Duration+miningOverlap
 	}
+
+	// The others wait for a stalled validator, so it must take its turn however old its order is.
+	r.isMined = r.isMined || r.isLockstep()
 }
+
+// isLockstep reports whether an order to mine in lockstep covers the current height.
+func (r *Requests) isLockstep() bool { return r.order.Lockstep && r.height <= r.order.Height }
+
+// isAbsent reports whether the order names a validator as absent.
+func (r *Requests) isAbsent(key types.PublicKey) bool { return slices.Contains(r.order.Absent, key) }
 
 // IsMined reports whether an order to mine covers the current height.
 func (r *Requests) IsMined() bool { return r.isMined }
@@ -58,7 +67,7 @@ func (r *Requests) IsMined() bool { return r.isMined }
 // restart takes, so every validator is in grace, except for those that the order names as absent.
 func (r *Requests) isInGrace(key types.PublicKey, usually bool) bool {
 	if r.isMined {
-		return !slices.Contains(r.order.Absent, key)
+		return !r.isAbsent(key)
 	}
 	return usually
 }

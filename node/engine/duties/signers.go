@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/signer"
 	"github.com/posnet/posnet/node/types"
@@ -97,6 +98,30 @@ func (s *signers) repeatWait() time.Duration {
 	}
 
 	return max(0, min(MaxWait, s.ProposeTimeout/2)-waited)
+}
+
+// lockstepWait returns how much longer a block that is mined in lockstep waits for precommits that would confirm new weights.
+// Without them, an epoch would end a block later than in another run, and the draws would differ.
+//
+// The wait leaves a quarter of the others' timeout for the proposal.
+func (s *signers) lockstepWait() time.Duration {
+	if !s.Requests.isLockstep() || s.attendance.Validators() == nil {
+		return 0
+	}
+
+	mayStillSign := func(key types.PublicKey) bool {
+		return s.attendance.HasSigned(key) || (contains(s.attendance.validators, key) && !s.Requests.isAbsent(key))
+	}
+	if state := s.Chain.State().Staking(); state.Deferred(mayStillSign) >= state.Deferred(s.attendance.HasSigned) {
+		return 0
+	}
+
+	waited := s.Clock.Now().Sub(s.firstTurn)
+	if waited < 0 { // the clock was set back
+		return 0
+	}
+
+	return max(0, consensus.LockstepTimeout*3/4-waited)
 }
 
 func (s *signers) startHeight() {

@@ -23,6 +23,8 @@ type Mining struct {
 	Duration time.Duration `json:"duration,omitempty"`
 	// Absent are the validators that were taken out on purpose. Only their missing votes count as downtime.
 	Absent []types.PublicKey `json:"absent,omitempty"`
+	// Lockstep makes the validator wait for slow validators that are not absent, wherever going on could change a draw.
+	Lockstep bool `json:"lockstep,omitempty"`
 }
 
 // MiningOrder is the request of op mine. The network's authority signs it for one node.
@@ -55,6 +57,10 @@ func (o *MiningOrder) SignBytes() []byte {
 	e.Uint32(uint32(len(o.Absent)))
 	for _, key := range o.Absent {
 		e.Fixed(key[:])
+	}
+
+	if o.Lockstep { // nodes without this field still accept all other orders
+		e.Fixed([]byte{1})
 	}
 	return e.Data()
 }

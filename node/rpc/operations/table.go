@@ -278,6 +278,7 @@ var All = []Operation{
 			Required("height", Count, "Of the last block."),
 			Optional("duration", Integer{Max: int64(message.MaxMiningDuration)}, "Nanoseconds."),
 			Optional("absent", []types.PublicKey{}, "The validators whose missing votes count as downtime."),
+			Flag("lockstep", "Wait for slow validators that are not absent, so that the draws repeat."),
 		},
 		Result:      message.MiningStatus{},
 		ChangesNode: true,

@@ -470,6 +470,8 @@ export interface MiningOrder {
   duration?: number;
   /** The validators whose missing votes count as downtime. */
   absent?: string[];
+  /** Wait for slow validators that are not absent, so that the draws repeat. */
+  lockstep?: boolean;
 }
 
 /** Participant is a participant of a draw. */
