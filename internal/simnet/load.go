@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/internal/nettest/transfers"
 	"github.com/posnet/posnet/node/rpc/errdefs"
 	"github.com/posnet/posnet/node/types"
@@ -22,7 +23,7 @@ const (
 func (n *network) startLoad(rate int) {
 	n.load = transfers.New(transfers.Options{
 		Rate: rate, Nodes: len(n.planned.Nodes), Network: n.id, FaucetMax: n.genesis.Params.FaucetMax,
-		Seed: types.Hash(n.key("load", "").Public()),
+		Seed: types.Hash(topology.SeededKey(n.seed, "load", "").Public()),
 	})
 	n.OnCommit(n.accountForBlock)
 	n.OnHead(func(node int, height uint64) { n.load.OnNodeHeight(node, height, n.now()) })

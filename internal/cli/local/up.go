@@ -36,6 +36,7 @@ type upFlags struct {
 	ports                ports.Config
 	allowedHosts, nodes  []string
 	detach, tethered     bool
+	seed                 uint64
 	command              []string // after --
 
 	isInSubdirectory bool // files and dir are those of the project, and no choice of the user
@@ -92,6 +93,8 @@ func (f *upFlags) addAllFlags(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&f.tethered, "tethered", false,
 		"run under the control of a test program: print one line of JSON when the network is ready, and stop "+
 			"when standard input is closed")
+	cmd.Flags().Uint64Var(&f.seed, "seed", 0,
+		"create a chain whose draws repeat: equal numbers give equal draws (default: random draws)")
 	cmd.Flags().StringArrayVar(&f.nodes, "node", nil, validator.ProgramFlagHelp)
 	f.addFlags(cmd.Flags())
 }
@@ -147,6 +150,9 @@ func (f *upFlags) run(cmd *cobra.Command) error {
 	}
 	if o.Programs, err = validator.ParsePrograms(f.nodes); err != nil {
 		return usage.Invalid(err)
+	}
+	if cmd.Flags().Changed("seed") {
+		o.Seed = &f.seed
 	}
 	if err := f.readNetwork(&o); err != nil {
 		return err

@@ -24,6 +24,10 @@ builder rules and timeouts take effect when you save the file. The settings for
 the ledger, the faucet, staking and guests are fixed when a chain begins. To
 change them, start a new chain with "posnet reset".
 
+--seed creates a chain whose draws repeat. With the builder rule "manual", the
+same calls then give the same winners and rewards. Anyone can derive the keys of
+its validators, so that chain listens only on loopback, also in later runs.
+
 To break the network, run "posnet stop" or "posnet fault" in another terminal.
 
 If you give a COMMAND, posnet runs it once the network is ready. The variable
@@ -43,6 +47,9 @@ const upExamples = `  # run a network
 
   # run tests against a new chain
   posnet up --reset -- go test -count=1 ./...
+
+  # get the same winners and rewards in each run
+  posnet up --reset --seed 7 --sample staking --spec 'builder: {when: manual}'
 
   # run in the background until posnet down
   posnet up --detach

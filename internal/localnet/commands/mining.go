@@ -2,6 +2,7 @@ package commands
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/posnet/posnet/internal/control/mining"
@@ -45,8 +46,20 @@ func (m *miner) run(ctx context.Context, blocks uint64, o mining.Options) error 
 	o.Connections = &m.connections
 	o.Interval = max(minMiningPollInterval, supervisor.PollInterval(len(t.origin.Nodes)))
 	o.AwaitsBlocks = true
+	o.Lockstep = minesInLockstep(m.network.State())
 
 	return m.nodes.mine(ctx, mining.Progress{Blocks: blocks}, o)
+}
+
+// minesInLockstep reports whether the draws of a network must repeat. Another build of the node may not know such orders,
+// and a hibernated network has no nodes to wait for.
+func minesInLockstep(s supervisor.State) bool {
+	if s.Genesis == nil || s.Manifest.Spec.Hibernate {
+		return false
+	}
+
+	_, isSeeded := s.Genesis.CreationSeed()
+	return isSeeded && !slices.ContainsFunc(s.Nodes, func(n watch.Node) bool { return n.Program != "" })
 }
 
 func miningTargets(targets watch.Network) mining.Network {

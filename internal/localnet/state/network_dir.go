@@ -199,6 +199,9 @@ func (d *NetworkDir) Authority(create bool) (types.PrivateKey, error) {
 	return a.Sign, d.WriteSecret(authorityFile, a)
 }
 
+// DeleteAuthority deletes the key that signs stake changes, if there is one.
+func (d *NetworkDir) DeleteAuthority() error { return atomicfile.Remove(d.disk, d.join(authorityFile)) }
+
 // readJSON returns an error that wraps fs.ErrNotExist if the file does not exist.
 func (d *NetworkDir) readJSON(name string, into any) error {
 	path := filepath.Join(d.path, name)

@@ -20,8 +20,8 @@ const DataDir = dataDir
 
 // Keys returns the keys of a validator. If there are none and create is true, it generates them.
 func (d *NetworkDir) Keys(name string, create bool) (config.Keys, error) {
-	if !filepath.IsLocal(name) { // such as nul and com1 on Windows
-		return config.Keys{}, fmt.Errorf("%q cannot be a directory on this system: rename the validator", name)
+	if err := checkDirName(name); err != nil {
+		return config.Keys{}, err
 	}
 
 	path := filepath.Join(d.path, name, keysFile)
@@ -34,11 +34,27 @@ func (d *NetworkDir) Keys(name string, create bool) (config.Keys, error) {
 	case !create:
 		return config.Keys{}, missingError(path)
 	}
-	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-		return config.Keys{}, fmt.Errorf("cannot create the directory of validator %s: %w", name, err)
-	}
 	keys = config.Keys{Sign: types.GenerateKey(), VRF: types.GenerateKey()}
-	return keys, d.replaceFile(path, keys.Encode(), 0o600)
+	return keys, d.WriteKeys(name, keys)
+}
+
+// WriteKeys replaces the keys of a validator.
+func (d *NetworkDir) WriteKeys(name string, keys config.Keys) error {
+	if err := checkDirName(name); err != nil {
+		return err
+	}
+	if err := os.MkdirAll(d.NodeDir(name), 0o700); err != nil {
+		return fmt.Errorf("cannot create the directory of validator %s: %w", name, err)
+	}
+
+	return d.replaceFile(d.join(name, keysFile), keys.Encode(), 0o600)
+}
+
+func checkDirName(name string) error {
+	if !filepath.IsLocal(name) { // such as nul and com1 on Windows
+		return fmt.Errorf("%q cannot be a directory on this system: rename the validator", name)
+	}
+	return nil
 }
 
 // WriteConfig writes the config of a validator.

@@ -61,6 +61,10 @@ func (p *planner) plan(
 		return nil, err
 	}
 
+	if err := p.checkSeed(s.genesis, m.Name); err != nil {
+		return nil, err
+	}
+
 	if s.reverts, err = revertfile.Read(dir.Path()); err != nil {
 		return nil, err
 	}
@@ -86,6 +90,11 @@ func (p *planner) plan(
 
 	if s.addresses, err = p.ports.Assign(current, names, m.Spec.Console.Enabled); err != nil {
 		return nil, err
+	}
+	if s.genesis == nil {
+		if err := p.renewKeys(dir, names); err != nil {
+			return nil, err
+		}
 	}
 	if in.Keys, err = s.loadKeys(dir, names, members); err != nil {
 		return nil, err
@@ -240,7 +249,11 @@ func (p *planner) newTopologyInput(m *v1alpha1.PosNetwork) topology.Input {
 		Name: m.Name, Spec: &m.Spec, Time: types.TimeOf(time.Now()),
 		LogLevel: strings.ToLower(p.options.LogLevel.String()), Pprof: p.options.Pprof,
 	}
-	rand.Read(in.Nonce[:]) // never returns an error
+	if seed := p.options.Seed; seed != nil {
+		in.Nonce = genesis.SeededNonce(*seed)
+	} else {
+		rand.Read(in.Nonce[:]) // never returns an error
+	}
 
 	return in
 }

@@ -41,6 +41,9 @@ type Options struct {
 	Pprof     bool               // serve profiles on the metrics port, even if spec.pprof is false; it is not stored
 	Warn      func(logs.Warning) // receives warnings of the validators and of the supervisor; must not block; nil: not needed
 
+	// Seed, if set, determines the draws of each chain that this run creates. An existing chain must have the same one.
+	Seed *uint64
+
 	// Programs are the paths of other builds of cmd/node, by the name of the validator that runs them. That
 	// validator may join later. Each start runs the file as it is then.
 	Programs map[string]string

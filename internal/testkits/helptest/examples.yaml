@@ -85,6 +85,8 @@ sessions:
         effect: "! posnet status"
       - run: posnet up --sample staking
         until: posnet delegations dev0 --network staking
+      - run: "posnet up --reset --seed 7 --sample staking --spec 'builder: {when: manual}'"
+        until: posnet mine --network staking && posnet block 1 --network staking | grep carol
       - run: posnet init quickstart
         effect: "grep 'name: quickstart' posnet.yaml"
       - run: posnet up --until height=10 --timeout 1m -o json
