@@ -123,7 +123,7 @@ func (n *nodes) start(o options, log reporter) error {
 	if err != nil {
 		return err
 	}
-	if n.process, err = startProcess(n.posnet, files); err != nil {
+	if n.process, err = startProcess(n.posnet, files, o.seed); err != nil {
 		return err
 	}
 

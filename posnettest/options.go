@@ -19,6 +19,7 @@ type options struct {
 	files    []string
 	sample   string
 	specs    []string
+	seed     *uint64
 	attach   bool
 	timeout  time.Duration
 }
@@ -37,11 +38,15 @@ func Sample(name string) Option { return func(o *options) { o.sample = name } }
 // excludes Manifest and File.
 func Spec(yaml string) Option { return func(o *options) { o.specs = append(o.specs, yaml) } }
 
+// Seed creates a chain whose draws repeat, also after Reset. With Spec("builder: {when: manual}"), the same calls then
+// give the same winners and rewards.
+func Seed(seed uint64) Option { return func(o *options) { o.seed = &seed } }
+
 // Program sets the path of the posnet program.
 func Program(path string) Option { return func(o *options) { o.program = path } }
 
 // Attach uses the network of "posnet test -- COMMAND" or "posnet up -- COMMAND", if the test runs as such a command.
-// Then Manifest, File, Sample and Spec do not apply, and Fault, Stop, Start and Reset fail. Otherwise it has no effect.
+// Then Manifest, File, Sample, Spec and Seed do not apply, and Fault, Stop, Start and Reset fail. Otherwise it has no effect.
 // Under "posnet test", Set and checkpoints fail, too: see [Network.CanRevert].
 func Attach() Option { return func(o *options) { o.attach = true } }
 

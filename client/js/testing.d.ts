@@ -24,11 +24,16 @@ export interface StartOptions {
   manifest?: string;
   /** Files with the manifest, or with a snapshot that it names. */
   files?: string[];
+  /**
+   * An integer from 0. Creates a chain whose draws repeat, also after reset. With the builder rule "manual", the same
+   * calls then give the same winners and rewards. Default: random draws.
+   */
+  seed?: number;
   /** The path of the posnet program. Default: the one in the PATH, or else that of the package for this platform. */
   program?: string;
   /**
    * Uses the network of `posnet test -- COMMAND` or `posnet up -- COMMAND`, if POSNET_URLS is set. Then sample, spec,
-   * manifest and files do not apply, the network outlives the test, and only mine and the waits work.
+   * manifest, files and seed do not apply, the network outlives the test, and only mine and the waits work.
    * Under `posnet up`, set and checkpoints work, too. There, a suite whose tests call `use` leaves no changes behind.
    */
   attach?: boolean;

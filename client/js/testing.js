@@ -374,12 +374,13 @@ class TestNetwork {
  * @param {boolean} isOfSuite
  */
 function newNodes(options, isOfSuite) {
-  const { sample = "", spec, manifest, files = [], program = defaultProgram(), attach } = options;
+  const { sample = "", spec, manifest, files = [], seed, program = defaultProgram(), attach } = options;
   if (typeof program !== "string") throw new TypeError(`program is ${program}: it must be a path in a string`);
   if (typeof files !== "object" || !(Symbol.iterator in files)) {
     throw new TypeError(`files is ${describe(files)}: it must be an array of paths`);
   }
   if (typeof sample !== "string") throw new TypeError(`sample is ${sample}: it must be a name, such as "staking"`);
+  if (seed !== undefined) checkInteger("seed", seed, 0);
 
   const hasManifest = manifest || files.length > 0;
   if (sample && hasManifest) {
@@ -398,7 +399,7 @@ export async function startNetwork(test, givenOptions) {
     throw new TypeError("the first argument must be a test's context, or null as in Jest: the options come second");
   }
 
-  const options = readOptions(givenOptions, ["sample", "spec", "manifest", "files", "program", "attach"]);
+  const options = readOptions(givenOptions, ["sample", "spec", "manifest", "files", "seed", "program", "attach"]);
   const isOfSuite = isSuite(test) || isFile(test);
   const fixture = new Fixture(newNodes(options, isOfSuite));
   /** @type {TestNetwork | undefined} */

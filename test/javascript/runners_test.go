@@ -143,6 +143,15 @@ func TestManualSharedNetwork(t *testing.T) {
 	}
 }
 
+func TestManualExactReward(t *testing.T) {
+	t.Parallel()
+	dir := newDirectory(t)
+	check(t, installProgram())
+
+	write(t, dir, "reward.test.js", guideExample(t, "reward.test.mjs"))
+	nodeTest.expectPassed(t, mustRun(t, dir, nil, nodeTest.command("reward.test.js")...), 1)
+}
+
 // TestManual runs the JavaScript example of the manual.
 func TestManual(t *testing.T) {
 	t.Parallel()

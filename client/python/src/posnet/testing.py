@@ -59,6 +59,7 @@ class Network:
 
     `sample` names a network of "posnet init", by default dev, and `spec` has settings on top of it. `manifest` (a text)
     and `files` replace both.
+    With a `seed`, the draws repeat: under the builder rule manual, the same calls give the same winners and rewards.
     With `attach`, it uses the network in POSNET_URLS instead, if that is set.
     `timeout` limits the start in seconds.
     The default `program` is the posnet in the PATH, or else that of this package's platform wheel.
@@ -75,12 +76,14 @@ class Network:
         spec: JSON | str | None = None,
         manifest: str | None = None,
         files: Sequence[str | Path] | None = (),
+        seed: int | None = None,
         attach: bool | None = False,
         program: str | Path | None = "posnet",
         timeout: float | None = DEFAULT_TIMEOUT,
     ) -> None:
         files = () if files is None else files
         program = _check_path("program", "posnet" if program is None else program)
+        seed = None if seed is None else check_integer("seed", seed, minimum=0)
         timeout = check_timeout(timeout)
         if isinstance(files, str) or not isinstance(files, Iterable):
             raise TypeError(f"files is {excerpt(files)}: it must be a list of paths")
@@ -117,7 +120,7 @@ class Network:
                     paths.append(directory / "manifest.yaml")
                     paths[-1].write_text(check_text("manifest", manifest), "utf-8")
 
-                self._read_description(cleanup.enter_context(self._program.up(paths, timeout)))
+                self._read_description(cleanup.enter_context(self._program.up(paths, seed, timeout)))
 
             self._connect(timeout)
             for notify in _on_attach if self.is_attached else ():
