@@ -5,6 +5,7 @@ from __future__ import annotations
 import itertools
 import re
 import secrets
+from functools import cache
 from hashlib import sha256
 
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
@@ -68,8 +69,12 @@ class Key:
         return f"<Key of {self.account}>"
 
 
+# To derive a key costs as much as a signature. Only the 100 valid names enter the cache.
+_dev_key = cache(Key.dev)
+
+
 def parse_key(key: Key | str) -> Key:
-    return key if isinstance(key, Key) else Key.dev(check_text("key", key))
+    return key if isinstance(key, Key) else _dev_key(check_text("key", key))
 
 
 def parse_account(account: Key | str) -> str:
@@ -80,7 +85,7 @@ def parse_account(account: Key | str) -> str:
         raise TypeError(f"the account is {excerpt(account)}: it must be a Key or a string")
 
     if _DEV_NAME.fullmatch(account):
-        return Key.dev(account).account
+        return _dev_key(account).account
     if _HEX_KEY.fullmatch(account) or _UUID.fullmatch(account):
         return account.lower()
     if account.startswith("label:") and account != "label:":

@@ -37,7 +37,6 @@ class _Connection:
         self.key = (os.getpid(), host)  # a server written in C can fork without running Python's hooks
         self.expiry = monotonic() + _MAX_AGE
         self.http = http.client.HTTPConnection(host, timeout=timeout)
-        self.http.response_class = LimitedResponse
         self.http.connect()
 
     def is_usable(self) -> bool:
@@ -54,19 +53,29 @@ class _Connection:
 
     def send(self, address: Address, body: bytes, headers: dict[str, str], timeout: float) -> Reply:
         """An error closes the connection, because a late response must not reach another request."""
-        __tracebackhide__ = True  # the query and the headers of the address can have secrets
-
-        target = urlsplit(address.http_url)._replace(scheme="", netloc="").geturl()
         try:
             self.http.sock.settimeout(timeout)
-            self.http.request("POST", target, body, {**headers, **address.headers})
-            with self.http.getresponse() as response:
+            self.http.sock.sendall(_encode_head(address, headers, len(body)) + body)
+            with LimitedResponse(self.http.sock) as response:
+                response.begin()
                 text = response.read()
         except BaseException:
             self.http.close()
             raise
 
+        if response.will_close:
+            self.http.close()
         return Reply(response.status, text, response.headers)
+
+
+def _encode_head(address: Address, headers: dict[str, str], length: int) -> bytes:
+    """http.client would send head and body separately, which wakes the node twice. Address admits no line breaks."""
+    url = urlsplit(address.http_url)
+    target = (url.path or "/") + (f"?{url.query}" if url.query else "")
+    fields = {"Host": url.netloc, "Accept-Encoding": "identity", "Content-Length": length, **headers, **address.headers}
+
+    lines = [f"POST {target} HTTP/1.1", *(f"{name}: {value}" for name, value in fields.items())]
+    return ("\r\n".join(lines) + "\r\n\r\n").encode("ascii")
 
 
 # The connections to started nodes.

@@ -24,7 +24,11 @@ class Sender:
     def reserved_tokens(self, account: JSON) -> int:
         """Returns what the pooled records will spend, given the response of the operation balance."""
         pooled = range(account["nonce"], account["pendingNonce"])
-        self.pooled_costs = {nonce: cost for nonce, cost in self.pooled_costs.items() if nonce in pooled}
+        costs = self.pooled_costs
+
+        # A long loop would copy all its costs for each record.
+        if costs and not (min(costs) in pooled and max(costs) in pooled):
+            self.pooled_costs = {nonce: cost for nonce, cost in costs.items() if nonce in pooled}
 
         return sum(self.pooled_costs.values())
 
