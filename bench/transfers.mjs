@@ -3,7 +3,7 @@
 //   node bench/transfers.mjs bin/posnet OLD.tgz dist/extra/posnet-client-VERSION.tgz
 //
 // Each figure is the time of the client and its node for one transfer, without their start. The ratios compare it with
-// the first archive, and a long loop with a short one.
+// the first archive, a long loop with a short one, and calls of which a tenth does not wait with calls that all wait.
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, readFileSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -51,25 +51,31 @@ async function millisPerCall(count, run) {
 async function measure(program, directory) {
   const { startNetwork } = await import(path.join(directory, "package/testing.js"));
 
-  /** @type {(spec: object, count: number, wait: boolean) => Promise<number>} Only calls that wait run concurrently. */
-  async function transfers(spec, count, wait) {
+  /**
+   * @param {object} spec
+   * @param {number} count
+   * @param {(index: number) => boolean} [waits] selects the concurrent calls that wait; without it, a loop runs
+   */
+  async function transfers(spec, count, waits) {
     const network = await startNetwork(null, { program, sample: "single", spec });
-    const pay = async () => {
+    const pay = async (wait = false) => {
       const outcome = await network.client.transfer("dev0", "dev1", 1, { wait, timeout: Infinity });
       if (outcome.state !== (wait ? "committed" : "pooled")) throw new Error(`${outcome.state}: ${outcome.reason}`);
     };
 
     return millisPerCall(count, async () => {
-      if (wait) await Promise.all(Array.from({ length: count }, pay));
+      if (waits) await Promise.all(Array.from({ length: count }, (_, i) => pay(waits(i))));
       else for (let i = 0; i < count; i++) await pay();
     }).finally(() => network.close());
   }
 
   const manual = { builder: { when: "manual" } };
+  const paced = { consensus: { minBlockInterval: "1s" } };
   return {
-    concurrent: await transfers({ consensus: { minBlockInterval: "1s" } }, concurrentCalls, true),
-    short: await transfers(manual, shortLoop, false),
-    long: await transfers(manual, longLoop, false),
+    concurrent: await transfers(paced, concurrentCalls, () => true),
+    mixed: await transfers(paced, concurrentCalls, (i) => i % 10 !== 5),
+    short: await transfers(manual, shortLoop),
+    long: await transfers(manual, longLoop),
   };
 }
 
@@ -90,11 +96,12 @@ for (const archive of archives) {
 
   try {
     execFileSync("tar", ["-xzf", path.resolve(archive)], { cwd: directory });
-    const { concurrent, short, long } = await measure(path.resolve(program), directory);
+    const { concurrent, mixed, short, long } = await measure(path.resolve(program), directory);
     baseline ??= concurrent;
 
     console.log(archive);
     print(`${concurrentCalls} at once`, concurrent, baseline);
+    print("the same if a tenth does not wait", mixed, concurrent);
     print(`loop of ${longLoop} without waiting, against ${shortLoop}`, long, short);
   } finally {
     rmSync(directory, { recursive: true });

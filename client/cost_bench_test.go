@@ -4,6 +4,7 @@ package client_test
 
 import (
 	"context"
+	"fmt"
 	"sync"
 	"syscall"
 	"testing"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/testkits/inprocess"
+	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -83,4 +85,73 @@ func BenchmarkTransferCost(b *testing.B) {
 	b.ReportMetric(concurrent/float64(b.N), "cpu-us/transfer")
 	b.ReportMetric(concurrent/merged, "concurrent/merge")
 	b.ReportMetric(long/short, "long/short")
+}
+
+// BenchmarkUnpayableTransferCost compares 2,000 concurrent calls of Submit with 200, of which each tenth is unpayable.
+// Ten times the calls should cost at most 12 times as much.
+func BenchmarkUnpayableTransferCost(b *testing.B) {
+	submit := func(n *client.Network, count int) {
+		var calls sync.WaitGroup
+		for i := range count {
+			amount, want := uint64(1), client.Pooled
+			if i%10 == 5 {
+				amount, want = types.MaxAmount, client.Dropped
+			}
+
+			calls.Go(func() {
+				outcome, err := n.Submit(b.Context(), client.Transfer(shop, amount, nil), client.SendOptions{Key: &payer})
+				if outcome.State != want {
+					b.Errorf("got %+v, %v; want %s", outcome, err, want)
+				}
+			})
+		}
+		calls.Wait()
+	}
+
+	var few, many float64
+	for b.Loop() {
+		few += 200 * costPerRecord(b, "false", 200, submit)
+		many += 2000 * costPerRecord(b, "false", 2000, submit)
+	}
+
+	b.ReportMetric(many/few, "2000/200")
+}
+
+// BenchmarkVerifiedTransferCost compares a payment with its proof on networks whose genesis has 35,000 and 3,500 accounts.
+// The ratio should be at most 1.5. It leaves out the first payment, which reads the genesis.
+func BenchmarkVerifiedTransferCost(b *testing.B) {
+	const rounds, payments = 10, 30
+
+	start := func(accounts int) *client.Network {
+		d := newDesign(b, 1, atOnce)
+		d.Spec.Ledger.DevAccounts.Balance = 1_000_000
+		d.Snapshot = &genesis.Snapshot{Origin: genesis.Origin{Name: "origin", Network: d.Nonce, Height: 1, Hash: d.Nonce, Time: d.Time}}
+		for i := range accounts {
+			d.Snapshot.Accounts = append(d.Snapshot.Accounts, genesis.Account{Account: client.AccountOf(fmt.Sprint(i)), Balance: 1})
+		}
+
+		n := connectVerifying(b, inprocess.Start(b, d, 0).Nodes[0].Addresses().API)
+		pay(b.Context(), n, 1).want(b, client.Committed, "")
+		return n
+	}
+	cost := func(n *client.Network) time.Duration {
+		before := processorTime(b)
+		for range payments {
+			pay(b.Context(), n, 1).want(b, client.Committed, "")
+		}
+		return processorTime(b) - before
+	}
+
+	// The networks take turns, so that the load of the host affects both.
+	smallNetwork, largeNetwork := start(3500), start(35_000)
+	var small, large time.Duration
+	for b.Loop() {
+		for range rounds {
+			small += cost(smallNetwork)
+			large += cost(largeNetwork)
+		}
+	}
+
+	b.ReportMetric(float64(large.Microseconds())/float64(b.N*rounds*payments), "cpu-us/transfer")
+	b.ReportMetric(float64(large)/float64(small), "35000/3500")
 }

@@ -31,11 +31,16 @@ type network struct {
 	readers map[string]reader // by language
 }
 
-func newNetwork(b *testing.B) *network {
+// newProgram returns posnet in an empty directory.
+func newProgram(t testing.TB) programtest.Program {
 	path, err := filepath.Abs(*posnetProgram)
-	check(b, err)
+	check(t, err)
 
-	n := &network{b: b, program: programtest.Program{Path: path, Dir: b.TempDir(), Env: programtest.Home(b.TempDir())}}
+	return programtest.Program{Path: path, Dir: t.TempDir(), Env: programtest.Home(t.TempDir())}
+}
+
+func newNetwork(b *testing.B) *network {
+	n := &network{b: b, program: newProgram(b)}
 	n.program.MustRun(b, "init", "staking", "--spec", "builder: {when: manual}")
 	n.program.MustRun(b, "init", "no-quorum")
 	return n
@@ -43,19 +48,15 @@ func newNetwork(b *testing.B) *network {
 
 // start runs the nodes, and connects the clients.
 func (n *network) start() (stop func()) {
-	up := strings.Fields("up --tethered --api-port 0 --p2p-port 0 --console-port 0 --metrics-port 0")
-	_, output, stopNodes := startProcess(n.b, n.program.Command(context.Background(), up...))
-
-	var ready struct{ URL string }
-	check(n.b, output.Decode(&ready))
+	url, stopNodes := startNodes(n.b, n.program)
 
 	var err error
-	n.client, err = client.Connect(n.b.Context(), []string{ready.URL}, client.NetworkOptions{})
+	n.client, err = client.Connect(n.b.Context(), []string{url}, client.NetworkOptions{})
 	check(n.b, err)
 	n.b.Cleanup(n.client.Close)
 
-	javaScript, stopJavaScript := startJavaScript(n.b, ready.URL)
-	python, stopPython := startPython(n.b, ready.URL)
+	javaScript, stopJavaScript := startJavaScript(n.b, url)
+	python, stopPython := startPython(n.b, "../..", url)
 	n.readers = map[string]reader{"Go": goReader(n.b, n.client), "JavaScript": javaScript, "Python": python}
 
 	return func() {
@@ -64,6 +65,16 @@ func (n *network) start() (stop func()) {
 		stopPython()
 		stopNodes()
 	}
+}
+
+// startNodes runs posnet up on free ports.
+func startNodes(t testing.TB, program programtest.Program, args ...string) (url string, stop func()) {
+	up := strings.Fields("up --tethered --api-port 0 --p2p-port 0 --console-port 0 --metrics-port 0")
+	_, output, stop := startProcess(t, program.Command(context.Background(), append(up, args...)...))
+
+	var ready struct{ URL string }
+	check(t, output.Decode(&ready))
+	return ready.URL, stop
 }
 
 // startProcess starts a program that prints JSON, and ends with its input.
