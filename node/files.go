@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 
 	"github.com/posnet/posnet/node/config"
+	"github.com/posnet/posnet/node/config/clockfile"
 	"github.com/posnet/posnet/node/config/revertfile"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -67,6 +68,11 @@ func (f Files) load() (o Options, err error) {
 	o.Config = o.ConfigFile.Config()
 	o.Reverts, _ = revertfile.Read(filepath.Dir(f.Genesis)) // posnet up reports an error, and elsewhere the file is not ours
 
+	if isInCluster := o.Config.PeersFile != ""; !isInCluster {
+		if o.Offset, err = clockfile.Open(filepath.Dir(f.Genesis)); err != nil {
+			return o, err
+		}
+	}
 	if o.Reverts > 0 { // the id of a large genesis takes long to compute
 		if last, ok := revertfile.ReadLast(filepath.Dir(f.Genesis), o.Genesis.Network(), o.Reverts); ok {
 			o.LastRevert = &message.Revert{Checkpoint: last.Checkpoint, Height: last.Height}

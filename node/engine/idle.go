@@ -15,7 +15,7 @@ func (e *Engine) idle() time.Duration { return e.clock.Now().Sub(e.lastCommit.ea
 // time in its header and now. The propose timeout limits the uncertainty, because it can delay a block.
 func (e *Engine) estimateHeadCommit() commitEstimate {
 	head, now := e.chain.Head(), e.clock.Now()
-	built := head.Time.Std()
+	built := e.options.Offset.HostTime(head.Time)
 
 	switch {
 	case built.After(now): // the clock was set back, or that of the proposer is ahead

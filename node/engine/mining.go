@@ -20,6 +20,7 @@ func (b *Backend) Mine(ctx context.Context, order message.Mining) error {
 }
 
 func (e *Engine) mine(order message.Mining) {
+	e.options.Offset.Refresh() // an order follows each advance
 	e.requests.Mine(order, e.clock.Now())
 
 	var awaited consensus.AwaitProposers

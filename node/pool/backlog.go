@@ -11,6 +11,14 @@ import (
 // one client do not close the faucet for the others.
 const reservedForMints = MaxUnsigned / 10
 
+// Unsigned returns the number of ready records without a signature.
+func (p *Pool) Unsigned() int {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+
+	return p.ready.unsigned
+}
+
 // UnsignedBacklog returns the number of unsigned records that the next block cannot include, because the
 // network accepts only perSecond of them. 0 stands for no limit.
 func (p *Pool) UnsignedBacklog(perSecond uint32) int {

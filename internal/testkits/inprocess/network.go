@@ -18,6 +18,7 @@ import (
 	"github.com/posnet/posnet/internal/testkits/topologytest"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/config"
+	"github.com/posnet/posnet/node/config/clockfile"
 	"github.com/posnet/posnet/node/genesis"
 )
 
@@ -40,8 +41,9 @@ type Node struct {
 	Name    string
 	Config  *config.Config
 	Log     *Log
-	Clock   clock.Clock  // from the next Start; nil: that of the system
-	File    *config.File // from the next Start; nil: the node reads no files
+	Clock   clock.Clock       // from the next Start; nil: that of the system
+	Offset  *clockfile.Offset // from the next Start; may be nil
+	File    *config.File      // from the next Start; nil: the node reads no files
 	network *Network
 	keys    config.Keys
 }
@@ -87,7 +89,7 @@ func (v *Node) Start() {
 	defer cancel()
 	var err error
 	v.Node, err = node.Start(ctx, node.Options{
-		Genesis: v.network.Genesis, Config: v.Config, ConfigFile: v.File, Keys: v.keys, Version: Version, Clock: v.Clock,
+		Genesis: v.network.Genesis, Config: v.Config, ConfigFile: v.File, Keys: v.keys, Version: Version, Clock: v.Clock, Offset: v.Offset,
 		Logger: slog.New(slog.NewJSONHandler(v.Log, &slog.HandlerOptions{Level: slog.LevelDebug})).With("node", v.Name),
 	})
 	if err != nil {

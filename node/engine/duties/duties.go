@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/internal/basics/clock"
 	"github.com/posnet/posnet/node/blockbuilder"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/config/clockfile"
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/engine/evidence"
 	"github.com/posnet/posnet/node/ledger"
@@ -110,6 +111,7 @@ type Config struct {
 	Peers     *peers.Tracker
 	Links     Links
 	Clock     clock.Clock
+	Offset    *clockfile.Offset // of the chain's time; may be nil
 	Logger    *slog.Logger
 	Registry  prometheus.Registerer
 

@@ -152,7 +152,7 @@ func (s *signers) trackCommit(head chain.DecidedBlock) (err error) {
 	// a chain that gets its first new block 30 seconds later would leave the validators only the other 30.
 	now := s.Clock.Now()
 	start := now.Add(-now.Sub(s.startedAt)) // by the current clock, which may have been set back since
-	isFromBeforeStart := !s.attendance.HasCommit() && head.Block.Header.Time.Std().Before(start)
+	isFromBeforeStart := !s.attendance.HasCommit() && s.Offset.HostTime(head.Block.Header.Time).Before(start)
 	if isFromBeforeStart {
 		s.attendance.Restore(head.Certificate, validators)
 	} else {

@@ -46,6 +46,6 @@ func (p *waitingPolicy) longestWait() time.Duration { return p.attendance.TimeLe
 // their grace period by not voting, and its own blocks would be the only ones that count.
 func (p *waitingPolicy) onCommit(b *types.Block) {
 	if b.Records[0].Certificate != nil {
-		p.attendance.EndGrace(b.Header.Time.Std())
+		p.attendance.EndGrace(p.Offset.HostTime(b.Header.Time))
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/internal/basics/clock"
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/chain/blockmeta"
+	"github.com/posnet/posnet/node/config/clockfile"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/p2p/peers"
 	"github.com/posnet/posnet/node/pool"
@@ -41,6 +42,7 @@ type Config struct {
 	Store  store.Store // holds the keys of the guests
 	Peers  *peers.Tracker
 	Clock  clock.Clock
+	Offset *clockfile.Offset // of the chain's time; may be nil
 	Logger *slog.Logger
 	// NextTimestamp returns the time for a new record, a later one with each call.
 	NextTimestamp func() types.Time
@@ -274,7 +276,8 @@ func (m *Manager) sign(s *session, r *types.Record) (*types.Record, error) {
 }
 
 func (m *Manager) submit(r *types.Record) error {
-	if err := m.Pool.Add(types.AssumeRecordVerified(r), r.Time); err != nil {
+	arrival := types.TimeOf(m.Offset.HostTime(r.Time))
+	if err := m.Pool.Add(types.AssumeRecordVerified(r), arrival); err != nil {
 		return errdefs.Unavailable.Wrap(err) // a full pool has the kind ResourceExhausted
 	}
 	m.Gossip(types.EncodeRecords([]*types.Record{r}))
@@ -383,7 +386,8 @@ func (m *Manager) HasReading(guest types.PublicKey) bool {
 func (m *Manager) ApplyReading(guest types.PublicKey, execution *ledger.BlockExecution) (types.VerifiedRecord, error) {
 	s, account := m.sessions[guest], types.KeyedAccount(guest)
 	reading := &types.Record{
-		Type: types.Reading, Time: types.TimeOf(m.Clock.Now()).RoundUp(), Sender: account, BPM: s.bpm, Nonce: execution.Account(account).Nonce,
+		Type: types.Reading, Time: m.Offset.ChainTime(m.Clock.Now()).RoundUp(),
+		Sender: account, BPM: s.bpm, Nonce: execution.Account(account).Nonce,
 	}
 	reading.Sign(m.Chain.State().Network(), s.key)
 	m.proposed[reading.ID()] = s.lastReading

@@ -9,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/internal/basics/clock"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/config/clockfile"
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/engine/duties"
 	"github.com/posnet/posnet/node/p2p"
@@ -38,6 +39,7 @@ type Config struct {
 	Peers     *peers.Tracker
 	Links     p2p.Sender
 	Clock     clock.Clock
+	Offset    *clockfile.Offset // of the chain's time; may be nil
 	Logger    *slog.Logger
 
 	Decide  func(*types.Certificate) []consensus.Event // commits a decided block that was missing
@@ -149,11 +151,19 @@ func (b *Blocks) Check(p *types.Proposal, hasQuorum bool) []consensus.Event {
 		return []consensus.Event{consensus.BlockChecked{Block: p.Block(), Valid: w.forged == nil}}
 	}
 
-	ahead := b.Chain.Head().TimeAhead(p.Header.Time, types.TimeOf(b.Clock.Now()))
+	ahead := b.timeAhead(p)
+	if ahead > MaxClockDrift { // the proposer may have learned of an advance first
+		b.Offset.Refresh()
+		ahead = b.timeAhead(p)
+	}
 	if ahead > MaxClockDrift && !hasQuorum {
 		return b.reject(p, fmt.Errorf("its time is %v ahead of this node's clock: at most %v is allowed", ahead, MaxClockDrift))
 	}
 	return b.try(p)
+}
+
+func (b *Blocks) timeAhead(p *types.Proposal) time.Duration {
+	return b.Chain.Head().TimeAhead(p.Header.Time, b.Offset.ChainTime(b.Clock.Now()))
 }
 
 // try executes a proposed block if the node has all of its records, otherwise it requests them.

@@ -10,6 +10,7 @@ import (
 	"github.com/posnet/posnet/internal/basics/clock"
 	"github.com/posnet/posnet/node/blockbuilder"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/config/clockfile"
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/engine/duties"
 	"github.com/posnet/posnet/node/engine/guests"
@@ -41,6 +42,7 @@ type Config struct {
 	Admission *admission.Controller
 	Guests    *guests.Manager
 	Clock     clock.Clock
+	Offset    *clockfile.Offset // of the chain's time; may be nil
 	Logger    *slog.Logger
 
 	IdleUncertainty func() time.Duration // by how much Rule.Idle may exceed the idle time of the others
@@ -115,7 +117,7 @@ func (b *Builder) forge(block *types.Block) *types.Block {
 // nextTime returns the header time of a block that is built now. A state of protocol version 0 does not
 // contain the time of its block.
 func (b *Builder) nextTime() types.Time {
-	return max(b.Chain.Head().Time, b.Chain.State().NextTime(types.TimeOf(b.Clock.Now())))
+	return max(b.Chain.Head().Time, b.Chain.State().NextTime(b.Offset.ChainTime(b.Clock.Now())))
 }
 
 // draftBlock selects and executes the records for the block of a winner with this header time. The rest of the

@@ -8,6 +8,7 @@ import (
 	"github.com/posnet/posnet/internal/basics/clock"
 	"github.com/posnet/posnet/node/blockbuilder"
 	"github.com/posnet/posnet/node/chain"
+	"github.com/posnet/posnet/node/config/clockfile"
 	"github.com/posnet/posnet/node/pool"
 	"github.com/posnet/posnet/node/types"
 )
@@ -18,6 +19,7 @@ type Rule struct {
 	Chain  *chain.Chain
 	Pool   *pool.Pool
 	Clock  clock.Clock
+	Offset *clockfile.Offset // of the chain's time; may be nil
 	Logger *slog.Logger
 	Idle   func() time.Duration // since the head was committed
 
@@ -77,7 +79,7 @@ func (r *Rule) holdsForEmptyPool() bool {
 // holdsByHeader evaluates the rule with idle counted from the time in the head's header, if that is earlier.
 // Its result must never start a height: see the overview in timing.go.
 func (r *Rule) holdsByHeader(in blockbuilder.Inputs) bool {
-	in.Idle = max(in.Idle, r.Clock.Now().Sub(r.Chain.Head().Time.Std()))
+	in.Idle = max(in.Idle, r.Clock.Now().Sub(r.Offset.HostTime(r.Chain.Head().Time)))
 
 	holds, err := r.When.Eval(in)
 	return holds && err == nil

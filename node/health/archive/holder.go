@@ -55,7 +55,7 @@ func BackfillOf(s *message.Status) Backfill { return NewBackfill(s.Backfill, Lac
 // LacksSpace reports whether the volume of a node explains why it has fewer blocks than it should keep.
 func LacksSpace(s *message.Status) bool {
 	isShort := s.EarliestHeight > floor(s.Height, s.KeepBlocks)
-	uptime := types.Time(s.Time).Std().Sub(types.Time(s.StartedAt).Std())
+	uptime := types.Time(s.Time).Std().Sub(types.Time(s.StartedAt).Std()) - s.Advanced()
 
 	return isShort && isLowOnSpace(s.Disk) && uptime >= connectTime
 }

@@ -34,7 +34,7 @@ func (c *Controller) Expire() {
 		if _, signed := r.Signer(state.Authority()); signed {
 			continue
 		}
-		if err := state.CheckRecord(r, types.TimeOf(now)); err != nil {
+		if err := state.CheckRecord(r, c.Offset.ChainTime(now)); err != nil {
 			c.Drop(r, err)
 		}
 	}
@@ -44,7 +44,7 @@ func (c *Controller) Expire() {
 // allow are in blocks that this node does not have. Only the writer of the chain may call it.
 func (c *Controller) Resync() {
 	now := c.now()
-	c.Pool.Resync(now)
+	c.Pool.Resync(c.arrival())
 	for ready := range c.Pool.Ready() {
 		if err := c.Chain.State().CheckRecord(ready.Record(), now); err != nil {
 			c.Pool.DropWithError(ready.Record().ID(), err)

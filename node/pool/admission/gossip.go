@@ -91,7 +91,7 @@ func (c *Controller) addGossip(r request, verified []types.VerifiedRecord, errs 
 	}
 	view := c.Chain.View()
 	defer view.Close()
-	now := c.now()
+	now, arrival := c.now(), c.arrival()
 	for i, one := range verified {
 		if errs[i] != nil {
 			continue
@@ -101,7 +101,7 @@ func (c *Controller) addGossip(r request, verified []types.VerifiedRecord, errs 
 		// nonce. An unsigned record has no nonce, so only the state can detect the repetition.
 		_, signed := one.Record().Signer(view.State().Authority())
 		if signed || view.State().CheckRecord(one.Record(), now) == nil {
-			_ = c.Pool.Add(one, now)
+			_ = c.Pool.Add(one, arrival)
 		}
 	}
 }

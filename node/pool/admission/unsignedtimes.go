@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/basics/clock"
+	"github.com/posnet/posnet/node/config/clockfile"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/rpc/errdefs"
 	"github.com/posnet/posnet/node/types"
@@ -34,8 +35,9 @@ var errTooManyStamps = errdefs.ResourceExhausted.Errorf(
 // Nothing is stored. So only chance separates the times of two processes if the clock was set back between them, and
 // those of two nodes while they have different lists of peers.
 type UnsignedTimes struct {
-	clock clock.Clock
-	self  types.PublicKey
+	clock  clock.Clock
+	offset *clockfile.Offset
+	self   types.PublicKey
 
 	mu    sync.Mutex
 	head  types.Time // of the newest block, or of the genesis
@@ -44,10 +46,10 @@ type UnsignedTimes struct {
 	rank  types.Time // the number of nodes with a lower key, likewise
 }
 
-func newUnsignedTimes(c clock.Clock, self types.PublicKey, head types.Time) *UnsignedTimes {
-	u := &UnsignedTimes{clock: c, self: self, head: head}
+func newUnsignedTimes(c clock.Clock, offset *clockfile.Offset, self types.PublicKey, head types.Time) *UnsignedTimes {
+	u := &UnsignedTimes{clock: c, offset: offset, self: self, head: head}
 	u.SetPeers(nil)
-	u.begin(types.TimeOf(c.Now()))
+	u.begin(offset.ChainTime(c.Now()))
 
 	return u
 }
@@ -116,7 +118,7 @@ func (u *UnsignedTimes) take(count int, maxLead time.Duration) (first, step type
 	u.mu.Lock()
 	defer u.mu.Unlock()
 
-	now := types.TimeOf(u.clock.Now())
+	now := u.offset.ChainTime(u.clock.Now())
 	chainTime := max(now, u.head)
 	if wasClockSetBack := u.last.Sub(chainTime) > ledger.UnsignedMaxLead; wasClockSetBack {
 		u.begin(now)

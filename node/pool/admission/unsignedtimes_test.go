@@ -40,7 +40,7 @@ func (l *timeLog) start(count int) (nodes []*UnsignedTimes) {
 	}
 
 	for i, key := range keys {
-		node := newUnsignedTimes(l, key, l.head)
+		node := newUnsignedTimes(l, nil, key, l.head)
 		node.SetPeers(slices.Concat(keys[i+1:], keys[:i]))
 		nodes = append(nodes, node)
 	}

@@ -2,6 +2,7 @@ package message
 
 import (
 	"encoding/json"
+	"time"
 
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
@@ -63,6 +64,8 @@ type Status struct {
 
 	PoolOldest Timestamp `json:"poolOldest,omitzero"` // arrival of the oldest record that counts in PoolSize
 	PoolNewest Timestamp `json:"poolNewest,omitzero"` // arrival of the newest one
+	// PoolUnsigned is how many records of PoolSize have no signature, such as mints. Only those can expire.
+	PoolUnsigned int `json:"poolUnsigned,omitempty"`
 
 	// ProtocolVersion is that of the genesis. It is absent for version 0.
 	ProtocolVersion uint32 `json:"protocolVersion,omitempty"`
@@ -92,6 +95,9 @@ type Status struct {
 
 	// Time is the time that a block would get now: the node's clock, but not before the newest block or the genesis.
 	Time Timestamp `json:"time,omitzero"`
+	// AdvancedSeconds is how far posnet mine --advance has moved the chain's time ahead of the node's clock. Time, RecordTime
+	// and the times of blocks include it. The times of the node's own events, such as StartedAt and PoolOldest, do not.
+	AdvancedSeconds float64 `json:"advancedSeconds,omitempty"`
 	// RecordTime is the t for one unsigned record, in seconds since 1970. Each response has another, so never use one twice.
 	// It is absent while requests have used up the times of the next second. Add a random fraction of a second to Time then.
 	RecordTime string `json:"recordTime,omitempty"`
@@ -118,6 +124,11 @@ type Status struct {
 
 	// Regions are those by which the node delays its messages. It is absent if the node's program does not know regions.
 	Regions *Regions `json:"regions,omitempty"`
+}
+
+// Advanced returns AdvancedSeconds as a duration.
+func (s Status) Advanced() time.Duration {
+	return time.Duration(s.AdvancedSeconds * float64(time.Second))
 }
 
 // Regions says which regions a node applies. It is empty in a network without regions.

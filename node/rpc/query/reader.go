@@ -12,6 +12,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/chain/fairness"
 	"github.com/posnet/posnet/node/config"
+	"github.com/posnet/posnet/node/config/clockfile"
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/p2p"
@@ -50,7 +51,8 @@ type Config struct {
 	// Voters returns the fields Absent and Unheard of the status; nil: they are empty.
 	Voters func() (absent []message.Absence, unheard []string)
 	// Now returns the time of the node's clock; nil: the status has no time.
-	Now func() time.Time
+	Now    func() time.Time
+	Offset *clockfile.Offset // of the chain's time; may be nil
 	// FirstProvenHeight returns the oldest block whose validators are known; nil: that is the earliest one.
 	FirstProvenHeight func() uint64
 }

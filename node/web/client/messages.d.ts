@@ -1078,6 +1078,8 @@ export interface Status {
   poolOldest?: string;
   /** arrival of the newest one */
   poolNewest?: string;
+  /** PoolUnsigned is how many records of PoolSize have no signature, such as mints. Only those can expire. */
+  poolUnsigned?: number;
   /** ProtocolVersion is that of the genesis. It is absent for version 0. */
   protocolVersion?: number;
   /** Halt is why this node expects no next block; nil: it expects one. */
@@ -1122,6 +1124,9 @@ export interface Status {
   volumeFull?: boolean;
   /** Time is the time that a block would get now: the node's clock, but not before the newest block or the genesis. */
   time?: string;
+  /** AdvancedSeconds is how far posnet mine --advance has moved the chain's time ahead of the node's clock. Time, RecordTime
+   * and the times of blocks include it. The times of the node's own events, such as StartedAt and PoolOldest, do not. */
+  advancedSeconds?: number;
   /** RecordTime is the t for one unsigned record, in seconds since 1970. Each response has another, so never use one twice.
    * It is absent while requests have used up the times of the next second. Add a random fraction of a second to Time then. */
   recordTime?: string;
