@@ -59,7 +59,8 @@ const overdueTime = 15 * time.Second
 // isOverdue reports whether a node has waited for votes for long. It covers the causes that a node cannot see, such as
 // the orders of a test to other nodes.
 func isOverdue(s message.Status, now time.Time) bool {
-	since := types.Time(max(s.HeadTime, s.StartedAt, s.PoolOldest, s.DecidingSince)).Std()
+	headTime := s.HeadTime - message.Timestamp(s.Advanced()) // by the node's clock, like the others
+	since := types.Time(max(headTime, s.StartedAt, s.PoolOldest, s.DecidingSince)).Std()
 
 	return (s.Step == "prevote" || s.Step == "precommit") && !nodestatus.HasDelay(s.Faults) && now.Sub(since) > overdueTime
 }

@@ -38,6 +38,7 @@ func TestStatusError(t *testing.T) {
 		"it has begun alone":    {message.Status{Ready: true, Step: "prevote", HeadTime: beyondLimit}, early},
 		"under a fault":         {message.Status{Ready: true, Step: "prevote", Faults: ordered}, overdue + "; faults of test t"},
 		"precommits are, too":   {message.Status{Ready: true, Step: "precommit", HeadTime: beyondLimit}, overdue},
+		"after an advance":      {message.Status{Ready: true, Step: "precommit", HeadTime: beyondLimit + 60e9, AdvancedSeconds: 60}, overdue},
 		"a block at the limit":  {message.Status{Ready: true, Step: "prevote", HeadTime: atLimit}, healthy},
 		"a recent start":        {message.Status{Ready: true, Step: "prevote", StartedAt: atLimit}, healthy},
 		"a recent record":       {message.Status{Ready: true, Step: "prevote", PoolOldest: atLimit}, healthy},

@@ -79,6 +79,9 @@ type Connection struct {
 	dialer        *failover.Dialer[*client.Client, client.Options] // for Network, or the id at KeepNetwork
 }
 
+// ChainTime returns the present time for the ages of blocks. It differs from the clock after posnet mine --advance.
+func (c *Connection) ChainTime() time.Time { return time.Now().Add(c.Node.Advanced()) }
+
 // Connect connects to a node, and checks that it reports the required network.
 func Connect(ctx context.Context, e Endpoint) (*Connection, error) {
 	network, err := e.NetworkID(ctx)

@@ -106,7 +106,7 @@ func (b *blockCommand) run(cmd *cobra.Command, args []string) error {
 		return b.format.Print(cmd, blockResult{Block: &block}, "")
 	}
 
-	text := formatTable(append(headerRows(block, time.Now()), readFailedRounds(cmd, c, block)...))
+	text := formatTable(append(headerRows(block, c.ChainTime()), readFailedRounds(cmd, c, block)...))
 
 	ctx, cancel := context.WithTimeout(cmd.Context(), endpoint.RequestTimeout)
 	defer cancel()

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 
@@ -88,7 +87,7 @@ tokens lost to slashing.
 			text += "\n" + totals.String()
 		}
 		if len(events.Events) > 0 {
-			text += "\n\n" + knownNames(ctx, c).formatEvents(events.Events, time.Now())
+			text += "\n\n" + knownNames(ctx, c).formatEvents(events.Events, c.ChainTime())
 		}
 
 		err = format.Print(cmd, accountDelegations{}, text)

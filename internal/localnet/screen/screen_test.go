@@ -280,6 +280,16 @@ func TestScreenFits(t *testing.T) {
 	})
 }
 
+func TestAgesFollowAnAdvance(t *testing.T) {
+	advanced := quickstart(5)
+	advanced.Head.AdvancedSeconds = 3600
+
+	m := sendMessages(newModel(nil), advanced)
+	if age := m.blockAge(m.now.Add(time.Hour - time.Minute)); age != time.Minute {
+		t.Errorf("the age is %v", age)
+	}
+}
+
 func TestQuitKeys(t *testing.T) {
 	for _, k := range []tea.KeyPressMsg{keyPress("q"), {Code: 'c', Mod: tea.ModCtrl}} {
 		_, cmd := newModel(nil).Update(k)

@@ -116,12 +116,14 @@ func (m Model) title(phase, headline string) string {
 	return left + spaces(gap) + headline
 }
 
+func (m Model) blockAge(t time.Time) time.Duration { return m.now.Add(m.snap.Head.Advanced()).Sub(t) }
+
 func (m Model) headline() string {
 	s := m.snap.Status
 	if s.HeadTime == nil {
 		return "height " + boldStyle.Render(fmt.Sprint(s.Height))
 	}
-	return "height " + boldStyle.Render(fmt.Sprint(s.Height)) + faintStyle.Render(" "+relativeTime(m.now.Sub(s.HeadTime.Time)))
+	return "height " + boldStyle.Render(fmt.Sprint(s.Height)) + faintStyle.Render(" "+relativeTime(m.blockAge(s.HeadTime.Time)))
 }
 
 func (m Model) summary() []string {
@@ -353,7 +355,7 @@ func (m Model) blocks(rows int) []string {
 		line := fmt.Sprintf("   %s  %s  %s  %s  %s",
 			padLeft(fmt.Sprint(b.Height), height), boldStyle.Render(padRight(FormatWinner(b.Validator), name)),
 			padRight(printable.Count(b.Records, "record"), len("20000 records")),
-			faintStyle.Render(b.Hash[:min(8, len(b.Hash))]), relativeTime(m.now.Sub(b.Time.Time)))
+			faintStyle.Render(b.Hash[:min(8, len(b.Hash))]), relativeTime(m.blockAge(b.Time.Time)))
 		if b.Round > 0 {
 			line += "  " + warningStyle.Render(fmt.Sprintf("round %d", b.Round))
 		}

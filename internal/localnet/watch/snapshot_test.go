@@ -107,7 +107,7 @@ func TestNewBlocks(t *testing.T) {
 	}
 	for i, s := range steps {
 		w.newBlocks = nil
-		w.addNewBlocks(s.head.Winners, s.head.Status.Height)
+		w.addNewBlocks(s.head.Winners, *s.head.Status)
 		got := w.newBlocks
 		if s.first == 0 {
 			if len(got) != 0 {

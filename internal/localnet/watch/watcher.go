@@ -89,7 +89,7 @@ func (w *Watcher) Poll(ctx context.Context, n Network) *Snapshot {
 		validators := withPunished(o)
 		s.Shares, s.Others = lotteryShares(validators, o.Fairness, s.Head.Height)
 		s.Drawn = drawnShares(validators, o.Fairness)
-		w.addNewBlocks(polled.Head.Winners, s.Head.Height)
+		w.addNewBlocks(polled.Head.Winners, s.Head)
 	}
 	if w.isStarted {
 		s.NewBlocks, w.newBlocks = w.newBlocks, nil
@@ -98,14 +98,14 @@ func (w *Watcher) Poll(ctx context.Context, n Network) *Snapshot {
 }
 
 // addNewBlocks adds the blocks since the last call. winners are the newest blocks, newest first.
-func (w *Watcher) addNewBlocks(winners []message.Winner, height uint64) {
+func (w *Watcher) addNewBlocks(winners []message.Winner, head message.Status) {
 	for _, block := range slices.Backward(winners) {
-		isNew := w.reportedHeight > 0 || types.Time(block.Time) >= w.since
+		isNew := w.reportedHeight > 0 || types.Time(block.Time) >= w.since.Add(head.Advanced())
 		if block.Height > w.reportedHeight && isNew {
 			w.newBlocks = append(w.newBlocks, block)
 		}
 	}
-	w.reportedHeight = max(w.reportedHeight, height)
+	w.reportedHeight = max(w.reportedHeight, head.Height)
 }
 
 func endpoints(nodes []Node) (e v1alpha1.Endpoints) {

@@ -4,7 +4,7 @@ import { milliseconds } from "./faults.js";
 import { Feed } from "./feed.js";
 import { ClassResult } from "./guestwins.js";
 import { Invitation, useInvitation } from "./invitation.js";
-import { head, isHalted, lastBlockAt, now, pool, rate, since, staking, stale, status } from "./live.js";
+import { head, isHalted, lastBlockAt, now, pool, rate, sinceAtNode, staking, stale, status } from "./live.js";
 import { MakeBlocks, planBlocks } from "./makeblocks.js";
 import { isProjector } from "./projector.js";
 import { Quorum } from "./quorum.js";
@@ -147,7 +147,7 @@ export function NextBlock({ children }) {
   const values = {
     "pool.size": waiting,
     "pool.bytes": pool.value.bytes,
-    "pool.age": waiting && poolOldest ? Math.max(0, since(poolOldest)) : 0,
+    "pool.age": waiting && poolOldest ? Math.max(0, sinceAtNode(poolOldest)) : 0,
     "pool.span": waiting && poolOldest ? Date.parse(poolNewest) - Date.parse(poolOldest) : 0,
     idle: now.value - lastBlockAt.value,
     height: head.value + 1,

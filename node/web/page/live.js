@@ -62,8 +62,14 @@ export const second = computed(() => Math.floor(now.value / refreshInterval));
 
 let clockDifference = 0; // of this device and the node, in milliseconds
 
-/** Milliseconds since a time that the node reported. */
-export const since = (time) => now.value - clockDifference - Date.parse(time);
+/** By how many milliseconds posnet mine --advance has moved the chain's time ahead of the node's clock. */
+const advanced = computed(() => 1000 * (status.value?.advancedSeconds ?? 0));
+
+/** Milliseconds since an event of the node itself, such as the arrival of a record. */
+export const sinceAtNode = (time) => now.value - clockDifference - Date.parse(time);
+
+/** Milliseconds since the time of a block. */
+export const since = (time) => sinceAtNode(time) + advanced.value;
 
 export const head = computed(() => blocks.value.at(-1)?.height ?? status.value?.height ?? 0);
 
@@ -78,7 +84,7 @@ export const rate = computed(() => {
   if (isHalted.value) return 0;
 
   const all = blocks.value.slice(-200).map((b) => Date.parse(b.time));
-  const end = Math.max(updatedAt.value - clockDifference, all.at(-1) ?? 0); // so that it falls when blocks stop
+  const end = Math.max(updatedAt.value - clockDifference + advanced.value, all.at(-1) ?? 0); // so that it falls when blocks stop
   const times = all.filter((time) => end - time < 60_000);
   const span = (end - times[0]) / 1000;
 
@@ -205,7 +211,7 @@ async function catchUp(client) {
     addBlocks(winners);
     const { poolSize, poolBytes, headTime } = status.value;
     pool.value = { records: poolSize, bytes: poolBytes };
-    lastBlockAt.value = headTime ? Date.parse(headTime) + clockDifference : Date.now();
+    lastBlockAt.value = headTime ? Date.parse(headTime) + clockDifference - advanced.value : Date.now();
     now.value = Date.now();
     node.value = client;
     problem.value = "";

@@ -2,7 +2,7 @@
 import { useEffect, useState } from "./vendor.js";
 import { LaneLegend, Lanes, isCrowded } from "./lanes.js";
 import { Heading, Neighbors, blockLink } from "./layout.js";
-import { head, since } from "./live.js";
+import { head, sinceAtNode } from "./live.js";
 import {
   RoundSentence, blockLetters, blockName, heightSummary, nameList, timeSpan, voteKinds, voteNotes, votesOf, withoutVote,
 } from "./roundtext.js";
@@ -31,7 +31,7 @@ function mayChange({ state, start, durationMs, rounds, totalStake }) {
   if (state === "inProgress") return true;
 
   const lacksVotes = rounds.some((round) => voteKinds.some((kind) => votesOf(round, kind).stake < totalStake));
-  return lacksVotes && since(start) - durationMs < lateMessageTime;
+  return lacksVotes && sinceAtNode(start) - durationMs < lateMessageTime;
 }
 
 /** @type {Loader} */

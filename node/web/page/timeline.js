@@ -147,8 +147,8 @@ let firstStart = "";
  * A checkpoint or a revert restarts all nodes. The moment until they have found each other again is no halt.
  * @param {Status} s
  */
-const isReconnecting = ({ startedAt = "", time = "" }) =>
-  startedAt !== firstStart && Date.parse(time) - Date.parse(startedAt) < reconnectTime;
+const isReconnecting = ({ startedAt = "", time = "", advancedSeconds = 0 }) =>
+  startedAt !== firstStart && Date.parse(time) - 1000 * advancedSeconds - Date.parse(startedAt) < reconnectTime;
 
 let lastReport = 0;
 let reportedHistory = historyId.value;
