@@ -50,6 +50,10 @@ func TestStatus(t *testing.T) {
 	})
 }
 
+func TestClusterCannotAdvanceItsTime(t *testing.T) {
+	checkCommands(t, map[string]commandCase{"mine": {args: "mine --advance 1h", code: usage.ExitFailed, text: "cannot advance"}})
+}
+
 func TestUnreadableSpecIsNotReady(t *testing.T) {
 	stored := storedNetwork{PosNetwork: *networkWith(readyConditions()...), Spec: []byte(`{"validators":1}`)}
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"strings"
 	"time"
@@ -29,6 +30,12 @@ const (
 // Miner implements mine.Selector.
 func (c *cluster) Miner(cmd *cobra.Command) (mining.Func, error) {
 	return c.mine, c.selectNetwork(cmd.Context())
+}
+
+// Advancer implements mine.Selector.
+func (*cluster) Advancer(*cobra.Command) (mining.AdvanceFunc, error) {
+	return nil, errors.New("cannot advance the time in a cluster, where each node follows the clock of its host: " +
+		"copy the accounts to a laptop with posnet fork, and advance there")
 }
 
 func (c *cluster) mine(ctx context.Context, blocks uint64, report func(mining.Progress)) error {

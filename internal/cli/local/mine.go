@@ -32,9 +32,44 @@ func NewMine() *cobra.Command {
 // its other commands use.
 type mineFlags struct{ faultFlags }
 
+// Miner implements mine.Selector.
 func (f *mineFlags) Miner(cmd *cobra.Command) (mining.Func, error) {
+	t, err := f.findTarget(cmd)
+	if err != nil {
+		return nil, err
+	}
+
+	return func(ctx context.Context, blocks uint64, report func(mining.Progress)) error {
+		return f.withRemedy(ctx, t, t.mine(ctx, blocks, report))
+	}, nil
+}
+
+// Advancer implements mine.Selector.
+func (f *mineFlags) Advancer(cmd *cobra.Command) (mining.AdvanceFunc, error) {
+	t, err := f.findTarget(cmd)
+	if err != nil {
+		return nil, err
+	}
+
+	return func(ctx context.Context, by time.Duration, blocks uint64, report func(mining.Progress)) error {
+		return f.withRemedy(ctx, t, t.advance(ctx, by, blocks, report))
+	}, nil
+}
+
+// miningTarget is a network of this process or of another one.
+type miningTarget struct {
+	mine    mining.Func
+	advance mining.AdvanceFunc
+	lookup  func(context.Context) *admin.Network // the result may not respond
+}
+
+func (f *mineFlags) findTarget(cmd *cobra.Command) (miningTarget, error) {
 	if host, isHosted := admin.Host(cmd.Context()); isHosted {
-		return f.hostedMiner(host), nil
+		lookup := func(ctx context.Context) *admin.Network {
+			n, _ := admin.Lookup(ctx, f.dir, host.Info().Name)
+			return n
+		}
+		return miningTarget{mine: host.Mine, advance: host.Advance, lookup: lookup}, nil
 	}
 
 	var n *admin.Network
@@ -46,7 +81,7 @@ func (f *mineFlags) Miner(cmd *cobra.Command) (mining.Func, error) {
 		err = f.checkEnvironment(cmd, n.Name)
 	}
 	if err != nil {
-		return nil, err
+		return miningTarget{}, err
 	}
 
 	// The first halt of the built-in test lasts until its command has connected to a node.
@@ -54,26 +89,16 @@ func (f *mineFlags) Miner(cmd *cobra.Command) (mining.Func, error) {
 		fetchStatus(cmd.Context(), n.URL)
 	}
 
-	return func(ctx context.Context, blocks uint64, report func(mining.Progress)) error {
-		if err := n.Mine(ctx, blocks, report); err != nil {
-			return f.withRemedy(ctx, n, err)
-		}
-		return nil
-	}, nil
-}
-
-func (f *mineFlags) hostedMiner(host admin.Handlers) mining.Func {
-	return func(ctx context.Context, blocks uint64, report func(mining.Progress)) error {
-		if err := host.Mine(ctx, blocks, report); err != nil {
-			n, _ := admin.Lookup(ctx, f.dir, host.Info().Name) // withRemedy checks that it responds
-			return f.withRemedy(ctx, n, err)
-		}
-		return nil
-	}
+	return miningTarget{mine: n.Mine, advance: n.Advance, lookup: func(context.Context) *admin.Network { return n }}, nil
 }
 
 // withRemedy adds to the error of mining how to continue a halted chain.
-func (f *mineFlags) withRemedy(ctx context.Context, n *admin.Network, failure error) error {
+func (f *mineFlags) withRemedy(ctx context.Context, t miningTarget, failure error) error {
+	if failure == nil {
+		return nil
+	}
+
+	n := t.lookup(ctx)
 	if n.Refresh(ctx) != nil {
 		return failure
 	}

@@ -2,28 +2,35 @@
 package mine
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"strconv"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/control/mining"
+	"github.com/posnet/posnet/node/config/clockfile"
 	"github.com/posnet/posnet/node/rpc/message"
+	"github.com/posnet/posnet/node/types"
 )
 
 // Selector selects a network by flags.
 type Selector interface {
 	AddFlags(*cobra.Command)
 	Miner(*cobra.Command) (mining.Func, error)
+	Advancer(*cobra.Command) (mining.AdvanceFunc, error)
 }
 
 // result is the output of the command.
 type result struct {
 	Blocks uint64 `json:"blocks"`
 	Height uint64 `json:"height"` // of the last of them
+
+	Time message.Timestamp `json:"time,omitzero"` // of that block; only with --advance
 }
 
 // New returns the command for a program, such as "posnet".
@@ -44,12 +51,19 @@ when a block is made.
 
 To hold a chain still until you mine, set builder.when to "manual". Edits of the
 network, faults and guests can still cause a few blocks. The rule "false" holds
-less: staking and new validators make the blocks that they wait for.`, message.MaxMiningBlocks),
+less: staking and new validators make the blocks that they wait for.
+
+On a laptop, --advance first moves the time of the chain forward, for example
+past a deadline of your application. The last block has the new time, which then
+keeps running. Only a revert or a reset takes it back. The command refuses while
+unsigned records wait that would expire. See "posnet manual test-your-app".`, message.MaxMiningBlocks),
 		Example:           fmt.Sprintf("  %s mine\n  %[1]s mine 200", program),
 		Args:              cobra.ArbitraryArgs,
 		ValidArgsFunction: cobra.NoFileCompletions,
 	}
 	s.AddFlags(cmd)
+	var advance time.Duration
+	cmd.Flags().DurationVar(&advance, "advance", 0, "on a laptop, first move the chain's time forward, such as by 336h for 14 days")
 	var format output.Format[result]
 	format.AddFlag(cmd)
 
@@ -59,23 +73,50 @@ less: staking and new validators make the blocks that they wait for.`, message.M
 			return err
 		}
 
-		miner, err := s.Miner(cmd)
+		miner, err := selectMiner(cmd, s, advance)
 		if err != nil {
 			return err
 		}
-		height, err := run(cmd, miner, blocks)
+		last, err := run(cmd, miner, blocks)
 		if err != nil {
 			return err
 		}
 
-		text := fmt.Sprintf("mined %d blocks, up to height %d", blocks, height)
-		if blocks == 1 {
-			text = fmt.Sprintf("mined block %d", height)
-		}
-		return format.Print(cmd, result{Blocks: blocks, Height: height}, text)
+		r := result{Blocks: blocks, Height: last.Target, Time: last.Time}
+		return format.Print(cmd, r, r.text())
 	}
 
 	return cmd
+}
+
+func (r result) text() string {
+	text := fmt.Sprintf("mined %d blocks, up to height %d", r.Blocks, r.Height)
+	if r.Blocks == 1 {
+		text = fmt.Sprintf("mined block %d", r.Height)
+	}
+
+	if r.Time != 0 {
+		text += ", with the time " + types.Time(r.Time).Std().UTC().Format(time.RFC3339)
+	}
+	return text
+}
+
+// selectMiner returns a miner that first advances the time if the user has asked for that.
+func selectMiner(cmd *cobra.Command, s Selector, by time.Duration) (mining.Func, error) {
+	if !cmd.Flags().Changed("advance") {
+		return s.Miner(cmd)
+	}
+	if _, err := clockfile.Add(0, by); err != nil {
+		return nil, usage.Errorf("%v", err)
+	}
+
+	advance, err := s.Advancer(cmd)
+	if err != nil {
+		return nil, err
+	}
+	return func(ctx context.Context, blocks uint64, report func(mining.Progress)) error {
+		return advance(ctx, by, blocks, report)
+	}, nil
 }
 
 func parseBlocks(args []string) (uint64, error) {
@@ -94,8 +135,8 @@ func parseBlocks(args []string) (uint64, error) {
 	return blocks, nil
 }
 
-// run shows the progress, and returns the height of the last block.
-func run(cmd *cobra.Command, miner mining.Func, blocks uint64) (uint64, error) {
+// run shows the progress, and returns its last state.
+func run(cmd *cobra.Command, miner mining.Func, blocks uint64) (mining.Progress, error) {
 	line := output.NewStatusLine(cmd.ErrOrStderr())
 	defer line.Clear()
 
@@ -109,9 +150,12 @@ func run(cmd *cobra.Command, miner mining.Func, blocks uint64) (uint64, error) {
 
 	if err != nil && cmd.Context().Err() != nil {
 		err = errors.New("interrupted")
+		if hasBegun := last.Target > 0; hasBegun && cmd.Flags().Changed("advance") {
+			err = errors.New("interrupted, but the time has moved")
+		}
 	}
 	if err != nil && last.Mined() > 0 {
 		err = fmt.Errorf("after at least %d of %d blocks: %w", last.Mined(), blocks, err)
 	}
-	return last.Target, err
+	return last, err
 }

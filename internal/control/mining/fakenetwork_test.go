@@ -30,6 +30,7 @@ type fakeNetwork struct {
 	nodes    []*fakeNode
 	writes   []string // of all nodes, in the order of arrival: "merge", or the duration of an order
 	progress []Progress
+	advance  *Advance // of the next run
 
 	beforePoll func(poll int) // the first poll is 1
 	isLockstep bool
@@ -103,7 +104,7 @@ func (n *fakeNetwork) run(ctx context.Context, p Progress) error {
 
 	report := func(p Progress) { n.progress = append(n.progress, p) }
 
-	return Run(ctx, p, Options{Network: network, Report: report, Lockstep: n.isLockstep})
+	return Run(ctx, p, Options{Network: network, Report: report, Lockstep: n.isLockstep, Advance: n.advance})
 }
 
 // link returns a link to a node that has been polled once.

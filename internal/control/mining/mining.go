@@ -46,6 +46,8 @@ type Progress struct {
 	Blocks uint64 `json:"blocks"` // that were requested
 	Target uint64 `json:"target"` // the height of the last of them; 0: not known yet
 	Height uint64 `json:"height"` // of the chain, at most Target
+
+	Time message.Timestamp `json:"time,omitzero"` // of the last block; only after an advance
 }
 
 // Mined returns the number of requested blocks that are final.
@@ -85,6 +87,8 @@ type Options struct {
 	Lockstep bool
 	// Connections, if set, outlast the run.
 	Connections *Connections
+	// Advance, if set, comes before the first block. The run then mines on until a block has the new time.
+	Advance *Advance
 }
 
 // Run mines p.Blocks blocks, or resumes a run if p has a target. It returns when all online nodes have the blocks.
@@ -116,7 +120,7 @@ func Run(ctx context.Context, p Progress, o Options) error {
 			return err
 		}
 
-		if o.AwaitsBlocks && r.hasStarted {
+		if o.AwaitsBlocks && r.hasStarted && o.Advance == nil { // an arrival does not show the time
 			arrived.watch(watchCtx, r.observe().responding(), r.progress.Target)
 		}
 		if r.finish(arrived.pause(ctx, o.Interval)) {
@@ -133,10 +137,11 @@ type run struct {
 	network  Network
 	links    map[Node]*link
 
-	heights    uint64    // the sum of the last known heights of the nodes, each up to the target
-	advancedAt time.Time // when that has last changed
-	haltedAt   time.Time // since when the chain is halted; zero: it is not
-	hasStarted bool      // nodes were ordered to start heights
+	heights    uint64     // the sum of the last known heights of the nodes, each up to the target
+	advancedAt time.Time  // when that has last changed
+	haltedAt   time.Time  // since when the chain is halted; zero: it is not
+	newTime    types.Time // of the chain, once Advance is stored
+	hasStarted bool       // nodes were ordered to start heights
 }
 
 // step polls the nodes, and renews their orders.
@@ -154,11 +159,16 @@ func (r *run) step(ctx context.Context) (isDone bool, err error) {
 
 	halt := seen.halt()
 	if r.progress.Target == 0 && halt == nil {
+		if err := r.advanceTime(ctx, seen); err != nil {
+			return false, err
+		}
+
 		r.progress.Target = seen.height() + r.progress.Blocks
 		r.progress.Height = seen.height()
 		r.Report(r.progress)
 	}
 	r.advance(seen)
+	r.awaitNewTime(seen)
 
 	if target := r.progress.Target; target > 0 && seen.height() >= target {
 		return r.checkLagging(seen)

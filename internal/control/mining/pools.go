@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -77,13 +78,7 @@ func readPool(ctx context.Context, n observedNode) (records []*types.Record) {
 		return nil
 	}
 
-	c, err := client.Dial(ctx, n.Address, client.Options{Limits: poolLimits})
-	if err != nil {
-		return nil
-	}
-	defer c.Close()
-
-	pool, err := c.Pool(ctx, client.PoolArgs{Limit: maxSharedRecords})
+	pool, err := fetchPool(ctx, n)
 	if err != nil {
 		return nil
 	}
@@ -94,6 +89,16 @@ func readPool(ctx context.Context, n observedNode) (records []*types.Record) {
 		}
 	}
 	return records
+}
+
+func fetchPool(ctx context.Context, n observedNode) (message.Pool, error) {
+	c, err := client.Dial(ctx, n.Address, client.Options{Limits: poolLimits})
+	if err != nil {
+		return message.Pool{}, err
+	}
+	defer c.Close()
+
+	return c.Pool(ctx, client.PoolArgs{Limit: maxSharedRecords})
 }
 
 // missingAt returns the records that a node lacks, unless a fault keeps it from all nodes that have them.

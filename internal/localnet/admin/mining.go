@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/http"
 	"strconv"
+	"time"
 
 	"github.com/posnet/posnet/internal/control/mining"
 )
@@ -28,4 +29,25 @@ func serveMining(mine mining.Func) http.HandlerFunc {
 // Mine is a mining.Func.
 func (n *Network) Mine(ctx context.Context, blocks uint64, report func(mining.Progress)) error {
 	return follow(ctx, n, fmt.Sprintf("/mine?blocks=%d", blocks), report)
+}
+
+// serveAdvance has a path of its own, because an older posnet up would ignore another parameter of serveMining.
+func serveAdvance(advance mining.AdvanceFunc) http.HandlerFunc {
+	return serveProgress(func(r *http.Request, report func(mining.Progress)) error {
+		blocks, err := strconv.ParseUint(r.FormValue("blocks"), 10, 64)
+		if err != nil {
+			return err
+		}
+		by, err := strconv.ParseInt(r.FormValue("nanoseconds"), 10, 64)
+		if err != nil {
+			return err
+		}
+
+		return advance(r.Context(), time.Duration(by), blocks, report)
+	})
+}
+
+// Advance is a mining.AdvanceFunc.
+func (n *Network) Advance(ctx context.Context, by time.Duration, blocks uint64, report func(mining.Progress)) error {
+	return follow(ctx, n, fmt.Sprintf("/advance?blocks=%d&nanoseconds=%d", blocks, by.Nanoseconds()), report)
 }

@@ -83,8 +83,9 @@ type Handlers struct {
 	Info  func() Info                     // required
 	Down  func()                          // begins the shutdown; nil: not supported
 
-	Faults livefault.Target // nil: not supported
-	Mine   mining.Func      // nil: not supported
+	Faults  livefault.Target   // nil: not supported
+	Mine    mining.Func        // nil: not supported
+	Advance mining.AdvanceFunc // nil: not supported
 
 	Checkpoints Checkpoints // nil: not supported
 	Command     CommandFunc // nil: not supported
@@ -198,6 +199,9 @@ func (h Handlers) routes() http.Handler {
 	}
 	if h.Mine != nil {
 		mux.Handle("POST /mine", serveMining(h.Mine))
+	}
+	if h.Advance != nil {
+		mux.Handle("POST /advance", serveAdvance(h.Advance))
 	}
 	if h.Exits != nil {
 		mux.Handle("GET /exits", serveCall(h.Exits.serve))

@@ -137,6 +137,7 @@ func (c *Commands) Handlers() admin.Handlers {
 		Reset:       c.editor.reset,
 		Set:         c.editor.set,
 		Mine:        c.miner.mine,
+		Advance:     c.miner.advance,
 		Checkpoints: checkpoints,
 		Attach:      attachments.attach,
 		Exits:       c.exits,

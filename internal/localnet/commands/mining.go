@@ -41,6 +41,10 @@ func (m *miner) run(ctx context.Context, blocks uint64, o mining.Options) error 
 	}
 	defer t.end()
 
+	return m.runInTurn(ctx, t, blocks, o)
+}
+
+func (m *miner) runInTurn(ctx context.Context, t *turn, blocks uint64, o mining.Options) error {
 	o.Origin = new(miningTargets(t.origin))
 	o.Network = func() mining.Network { return miningTargets(m.network.State().Network) }
 	o.Connections = &m.connections

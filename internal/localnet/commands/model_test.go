@@ -177,6 +177,12 @@ func (m *model) watch(context.Context, watch.Network) *watch.Snapshot {
 
 // mine keeps the contract of mining.Run: its target is a height, and it ends with its chain.
 func (m *model) mine(ctx context.Context, p mining.Progress, o mining.Options) error {
+	if o.Advance != nil {
+		if _, err := o.Advance.Store(); err != nil {
+			return err
+		}
+	}
+
 	m.locked(func() { p.Target = m.chain.height + p.Blocks })
 	if !pause.For(ctx, 2*stepTime) {
 		return context.Cause(ctx)

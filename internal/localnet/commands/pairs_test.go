@@ -35,6 +35,7 @@ var allCommands = []command{
 	{"fault", thisChain, func(f *fixture) error { return f.fault("stop b") }},
 	{"wipe", thisChain, func(f *fixture) error { return f.fault("wipe c") }},
 	{"mine", thisChain, func(f *fixture) error { return f.Mine(f.t.Context(), 5, func(mining.Progress) {}) }},
+	{"advance", thisChain, func(f *fixture) error { return f.Advance(f.t.Context(), time.Hour, 1, func(mining.Progress) {}) }},
 
 	{"clear", anyChain, func(f *fixture) error { return f.Faults.Clear(f.t.Context(), "") }},
 	{"checkpoint", anyChain, func(f *fixture) error { return onlyError(f.Checkpoints.Save(f.t.Context(), "second")) }},

@@ -34,6 +34,8 @@ type claim struct {
 // Two commands exclude each other if their claims share a resource. All others overlap: an edit may wait for blocks, and
 // mining for a validator that the user is about to start. A reset does not wait for mining, which notices it and fails.
 //
+// An advance of the time needs theSpec until it is stored, so that no checkpoint has the old time with a new block.
+//
 // A reset, a revert and a checkpoint mean whichever chain the network has in their turn.
 var (
 	toSet            = claim{resources: theSpec, needsSameChain: true}
@@ -46,6 +48,7 @@ var (
 	toClearFaults    = claim{resources: theFaults | theConfirmation}
 	toUpdateFaults   = claim{resources: theFaults}
 	toMine           = claim{resources: theMiner, needsSameChain: true}
+	toAdvance        = claim{resources: theMiner | theSpec, needsSameChain: true}
 )
 
 // turns lets commands act as soon as all resources of their claim are free. Those that need theSpec keep the order of their

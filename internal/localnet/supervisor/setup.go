@@ -83,6 +83,10 @@ func (p *planner) plan(
 		return nil, err
 	}
 
+	if err := p.planClock(dir, in); err != nil {
+		return nil, err
+	}
+
 	in.Spec = topology.WithReplicaNames(in.Spec, s.genesis)
 	names := topology.ValidatorNames(in.Spec)
 	s.leaving = slices.DeleteFunc(slices.Clone(members), func(name string) bool { return slices.Contains(names, name) })

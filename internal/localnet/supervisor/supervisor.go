@@ -54,6 +54,9 @@ type Options struct {
 
 	// IsDisposable is for a network that is deleted with its test. Its nodes omit fsync, except for those of Programs.
 	IsDisposable bool
+
+	// NeedsHostTime refuses a chain whose time is ahead of the host's clock.
+	NeedsHostTime bool
 }
 
 // Records are the parts of a network that its supervisor shares with the commands. Each is safe for concurrent use.

@@ -62,6 +62,7 @@ func Run(ctx context.Context, o Options) error {
 
 func runOnce(ctx context.Context, o Options, compiled *nettest.Test) error {
 	programs := testverdict.NewProgramCheck(o.Network.Programs)
+	o.Network.NeedsHostTime = true
 	network, err := supervisor.Start(o.Network)
 	if err != nil {
 		return err

@@ -1,0 +1,46 @@
+package supervisor
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/posnet/posnet/internal/localnet/state"
+	"github.com/posnet/posnet/internal/manifest/topology"
+	"github.com/posnet/posnet/node/config/clockfile"
+)
+
+// planClock returns an error if the network cannot have the time of its chain. A new chain from a snapshot of the future
+// continues from the time of that snapshot, because its time would otherwise stand still until then.
+func (p *planner) planClock(dir *state.NetworkDir, in topology.Input) error {
+	if in.Existing != nil {
+		ahead, err := clockfile.Read(dir.Path())
+		if err != nil {
+			return err
+		}
+		return p.checkTimeAhead(ahead)
+	}
+
+	ahead := topology.SnapshotLead(in)
+	if err := p.checkTimeAhead(ahead); err != nil {
+		return err
+	}
+	return dir.SetTimeAhead(ahead)
+}
+
+func (p *planner) checkTimeAhead(ahead time.Duration) error {
+	var obstacle string
+	switch {
+	case ahead == 0:
+		return nil
+	case ahead > clockfile.MaxAhead:
+		obstacle = "the limit is 100 years: use an earlier snapshot"
+	case p.options.NeedsHostTime:
+		obstacle = "a test compares the times of blocks with that clock: use a snapshot from before the advance"
+	case len(p.options.Programs) > 0:
+		obstacle = "other node programs may keep the host's time: omit --node, or start a new chain"
+	default:
+		return nil
+	}
+
+	return fmt.Errorf("the chain's time is %v ahead of this host's clock, but %s", ahead.Round(time.Second), obstacle)
+}

@@ -1,0 +1,59 @@
+package supervisor_test
+
+import (
+	"os"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/posnet/posnet/internal/localnet/supervisor"
+	"github.com/posnet/posnet/node/config/clockfile"
+	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/types"
+)
+
+const hibernated = `{validators: [{name: a, stake: 1}], hibernate: true}`
+
+func chainFrom(ahead time.Duration) supervisor.NewChain {
+	saved := types.TimeOf(time.Now().Add(ahead))
+	origin := genesis.Origin{Name: "earlier", Network: types.Hash{1}, Height: 1, Hash: types.Hash{2}, Time: saved}
+
+	return supervisor.NewChain{Snapshot: &genesis.Snapshot{Origin: origin}}
+}
+
+func TestChainContinuesFromTheTimeOfItsSnapshot(t *testing.T) {
+	s := supervise(t, hibernated, nil)
+
+	for _, c := range []struct{ snapshot, want time.Duration }{{100 * time.Hour, 100 * time.Hour}, {time.Second, 0}, {-time.Hour, 0}} {
+		s.must(s.Reset(chainFrom(c.snapshot)))
+
+		if got, err := clockfile.Read(s.Dir.Path()); err != nil || got.Round(time.Hour) != c.want || (got == 0) != (c.want == 0) {
+			t.Errorf("a snapshot that is %v ahead gives the offset %v: %v", c.snapshot, got, err)
+		}
+	}
+
+	if err := s.Reset(chainFrom(clockfile.MaxAhead + time.Hour)); err == nil {
+		t.Error("a snapshot beyond the limit is accepted")
+	}
+}
+
+func TestSnapshotFromTheFutureNeedsNodesThatFollow(t *testing.T) {
+	s := supervise(t, hibernated, stubs(t))
+	s.must(s.Reset(chainFrom(-time.Hour)))
+
+	if err := s.Reset(chainFrom(time.Hour)); err == nil {
+		t.Error("the snapshot is accepted for another program")
+	}
+}
+
+func TestCorruptClockFileStopsThePlan(t *testing.T) {
+	s := supervise(t, hibernated, nil)
+	s.must(os.WriteFile(filepath.Join(s.Dir.Path(), clockfile.Name), []byte("{"), 0o600))
+
+	spec := s.spec()
+	spec.Hibernate = false
+	if err := s.Apply(spec); err == nil {
+		t.Error("the nodes start")
+	}
+	s.must(s.Reset(supervisor.NewChain{}))
+}
