@@ -76,6 +76,10 @@ export interface TestNetwork {
   account(index: number): Key;
   /** Makes blocks now, one by default. Returns the height when all online nodes have it. */
   mine(blocks?: number | null): Promise<number>;
+  /** Moves the chain's time forward, mines a block, and returns its time. It fails while mints wait that would expire. */
+  advance(milliseconds: number): Promise<Date>;
+  /** Returns the chain's time: the one that a block would get now. */
+  time(): Promise<Date>;
   /** Waits until the chain has this block, without mining. Later reads of `client` see it. */
   waitHeight(height: number, options?: WaitLimit | null): Promise<void>;
   /** Returns the first matching event, also a past one, without mining. Later reads of `client` see its block. */

@@ -70,16 +70,35 @@ class TestNetwork {
   async mine(blocks) {
     blocks ??= 1;
     checkInteger("blocks", blocks, 1);
+
+    return (await this.#mine(String(blocks))).height;
+  }
+
+  /** @param {number} milliseconds */
+  async advance(milliseconds) {
+    checkInteger("milliseconds", milliseconds, 1);
+
+    return new Date((await this.#mine(`--advance=${milliseconds}ms`)).time);
+  }
+
+  async time() {
+    const { time = "" } = await this.client.call("status");
+
+    return new Date(time);
+  }
+
+  /** @param {string} argument */
+  #mine(argument) {
     this.#beginChange();
 
     return this.#track(async (signal) => {
-      const output = await this.#fixture.run(signal, ["mine", String(blocks), "--output=json"]);
+      const output = await this.#fixture.run(signal, ["mine", argument, "--output=json"]);
 
-      /** @type {{ height: number }} */
-      const { height } = JSON.parse(output);
+      /** @type {{ height: number, time: string }} Only an advance has a time. */
+      const result = JSON.parse(output);
       signal.throwIfAborted();
-      await reachHeight(this.client, height, undefined, signal);
-      return height;
+      await reachHeight(this.client, result.height, undefined, signal);
+      return result;
     });
   }
 

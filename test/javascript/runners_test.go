@@ -143,6 +143,15 @@ func TestManualSharedNetwork(t *testing.T) {
 	}
 }
 
+func TestManualDeadline(t *testing.T) {
+	t.Parallel()
+	dir := newDirectory(t)
+	check(t, installProgram())
+
+	write(t, dir, "deadline.test.mjs", guideExample(t, "deadline.test.mjs"))
+	nodeTest.expectPassed(t, mustRun(t, dir, nil, nodeTest.command("deadline.test.mjs")...), 1)
+}
+
 func TestManualExactReward(t *testing.T) {
 	t.Parallel()
 	dir := newDirectory(t)

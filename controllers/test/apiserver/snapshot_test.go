@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -212,6 +213,20 @@ func TestSnapshotFromFile(t *testing.T) {
 	r.createContent("edited", string(exampleSnapshot(3).Encode()))
 	r.awaitSnapshot("edited", "True Saved")
 	r.awaitReady("beta")
+}
+
+func TestSnapshotFromTheFutureIsRefused(t *testing.T) {
+	t.Parallel()
+	r := newEnvWithoutPods(t)
+	s := exampleSnapshot(3)
+	s.Origin.Time = types.TimeOf(time.Now().Add(24 * time.Hour)).RoundUp()
+	r.createContent("advanced", string(s.Encode()))
+	r.importSnapshot("advanced")
+
+	r.apply("alpha", "  validators: [{name: alice, stake: 1}]\n  ledger: {snapshot: advanced}\n")
+	r.await("alpha", "the snapshot is refused", func(n *v1alpha1.PosNetwork) bool {
+		return hasCondition(n, v1alpha1.ConditionStalled, "True InvalidSpec: the snapshot is from")
+	})
 }
 
 // An image with other rules stops a rollout at the first node, and the status names the remedy.

@@ -11,6 +11,7 @@ import warnings
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass
+from datetime import datetime, timedelta
 from pathlib import Path
 from tempfile import mkdtemp
 from typing import SupportsIndex
@@ -20,6 +21,7 @@ from ._accounts import Key
 from ._address import Address
 from ._arguments import DEFAULT_TIMEOUT, check_integer, check_text, check_timeout, excerpt
 from ._client import Client
+from ._clock import parse_datetime
 from ._errors import TEMPORARY, PosnetError
 from ._node import HealthyNode, encode_json, retry
 from ._origin import Origin
@@ -178,17 +180,32 @@ class Network:
 
     def mine(self, blocks: SupportsIndex | None = 1) -> int:
         """Makes blocks at once, and returns the height when all online nodes have them."""
-        origin = Origin(self._node)
         blocks = check_integer("blocks", 1 if blocks is None else blocks)
+        height: int = self._mine("--", str(blocks))["height"]
+        return height
+
+    def advance(self, by: timedelta) -> datetime:
+        """Moves the chain's time forward, mines a block, and returns its time. It fails while mints wait that would expire."""
+        if not isinstance(by, timedelta):
+            raise TypeError(f"by is {excerpt(by)}: it must be a timedelta, such as timedelta(days=14)")
+
+        return parse_datetime(self._mine(f"--advance={by // timedelta(microseconds=1)}us")["time"])
+
+    def time(self) -> datetime:
+        """Returns the chain's time in UTC: the one that a block would get now."""
+        return parse_datetime(self.client.status()["time"])
+
+    def _mine(self, *args: str) -> JSON:
+        origin = Origin(self._node)
         self._check_network()
 
         with origin.writing():
             self._changes += 1
-            height: int = json.loads(self._run("mine", "-o", "json", "--", str(blocks), origin=origin))["height"]
-            self._node.observe(height)
+            result: JSON = json.loads(self._run("mine", "-o", "json", *args, origin=origin))
+            self._node.observe(result["height"])
 
         origin.check()
-        return height
+        return result
 
     def wait_height(self, height: SupportsIndex, *, timeout: float | None = DEFAULT_TIMEOUT) -> None:
         """Waits until the chain has this block. It does not mine."""
