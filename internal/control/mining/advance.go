@@ -68,7 +68,7 @@ func (a *Advance) checkPool(ctx context.Context, n observedNode, authority types
 	}
 	if hasUnlisted := pool.More > 0; hasUnlisted || slices.ContainsFunc(pool.Pool, expires) {
 		return fmt.Errorf("cannot advance the time by %v: unsigned records, such as mints, wait at %s, and expire after %v: "+
-			"mine without --advance until they are in a block", a.By, n.Name, a.MaxAge)
+			"stop sending them, and mine without --advance until they are in a block", a.By, n.Name, a.MaxAge)
 	}
 	return nil
 }
