@@ -73,6 +73,9 @@ func (d *experimentDriver) Check(ctx context.Context, c test.ClusterCase) error 
 	if err := run.cluster.checkSnapshot(ctx, c.Network.Spec.Ledger.Snapshot, c.Snapshot); err != nil {
 		return err
 	}
+	if err := run.cluster.checkServices(ctx, c.Test, c.Network); err != nil {
+		return err
+	}
 
 	return run.dryRun(ctx)
 }

@@ -60,7 +60,8 @@ type experimentCluster struct {
 	claimTime    time.Duration
 	missingRight string
 	isNameTaken  bool
-	snapshot     string // the content of the cluster's snapshot
+	snapshot     string            // the content of the cluster's snapshot
+	selector     map[string]string // of the user's own Service
 
 	mu         sync.Mutex
 	start      time.Time
@@ -188,6 +189,9 @@ func (m *experimentCluster) parse(args string, in io.Reader) (string, response) 
 	case matches("logs NAME-ann-0 --container=node --timestamps --tail=20000"):
 		return m.describe("logs", name), text("2000-01-01T00:00:01Z the last words of " + name + "\n")
 
+	case args == "get --output=json services":
+		service := corev1.Service{Name: "own", Spec: corev1.ServiceSpec{Selector: m.selector}}
+		return "services", object(corev1.ServiceList{Items: []corev1.Service{service}})
 	case args == "get --output=json "+snapshotResource+" saved":
 		return "snapshot", object(v1alpha1.PosSnapshot{})
 	case args == "get --output=json configmaps "+v1alpha1.SnapshotConfigMap("saved"):

@@ -351,3 +351,38 @@ func TestExperimentRequiresItsSnapshot(t *testing.T) {
 		})
 	}
 }
+
+func TestExperimentTakesNoClientsOfAService(t *testing.T) {
+	type labels = map[string]string
+
+	for name, tt := range map[string]struct {
+		spec, step string
+		selector   labels
+		isRefused  bool
+	}{
+		"a label of the template": {spec: "template: {labels: {app: chain}}, ", selector: labels{"app": "chain"}, isRefused: true},
+		"an inherited one, and one of all networks": {
+			spec: "inheritedMetadata: {labels: {app: chain}}, ", selector: labels{"app": "chain", "posnet.dev/validator": "ann"}, isRefused: true,
+		},
+		"one that a step adds": {
+			step: ", apply: {validators: [{name: ann, template: {labels: {app: chain}}}]}", selector: labels{"app": "chain"}, isRefused: true,
+		},
+		"another value":        {spec: "template: {labels: {app: chain}}, ", selector: labels{"app": "shop"}},
+		"only the original":    {spec: "template: {labels: {app: chain}}, ", selector: labels{"app": "chain", "posnet.dev/network": "study"}},
+		"a Service without it": {spec: "template: {labels: {app: chain}}, "},
+	} {
+		t.Run(name, func(t *testing.T) {
+			withExperimentCluster(t, func(_ *testing.T, m *experimentCluster) {
+				m.selector = tt.selector
+				m.files = strings.NewReplacer("spec: {validators", "spec: {"+tt.spec+"validators", "for: 10s", "for: 10s"+tt.step).Replace(study)
+
+				if !tt.isRefused {
+					m.run("--runs 1", 0)
+					return
+				}
+				m.run("--runs 1", usage.ExitUnknown, "own", "app=chain")
+				m.expectRequests(changes, "")
+			})
+		})
+	}
+}
