@@ -108,7 +108,12 @@ func runPool(q *query) (any, error) {
 
 func runPeers(q *query) (any, error) {
 	peers, err := q.server.backend.Peers(q.ctx)
-	return message.Peers{Peers: peers}, err
+	response := message.Peers{Peers: peers}
+	if roundTrips := q.server.options.RoundTrips; roundTrips != nil {
+		response.RoundTrips = roundTrips()
+	}
+
+	return response, err
 }
 
 func runStatus(q *query) (any, error) {

@@ -49,6 +49,8 @@ type Options struct {
 	// OfferTime uses up a time for Status.RecordTime, if there is one. Only op status calls it, so that the node's own
 	// reads of the status have no effect. It may be nil.
 	OfferTime func() (types.Time, bool)
+	// RoundTrips returns those between the regions, for op peers. It may be nil.
+	RoundTrips func() []message.RoundTrip
 	// GuestIdleTimeout is how long a guest may enter no reading. The default is 30 minutes, as on
 	// the line console.
 	GuestIdleTimeout time.Duration

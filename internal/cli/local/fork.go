@@ -34,7 +34,6 @@ type forkFlags struct {
 	hasNetwork   bool // --network is set
 	features     ForkFeatures
 	spec         *v1alpha1.PosNetworkSpec // of the copy; nil: the settings that the node reports
-	omissions    []string                 // what the copy lacks, because the node does not report it
 }
 
 // NewFork returns the command fork.
@@ -58,8 +57,7 @@ and exits with 3. You can copy a halted chain.
 
 The manifest of the copy is written to .posnet/NAME.yaml. Some settings, such as
 the block interval, cannot be copied from a node. A comment in the file lists
-them. The copy keeps its regions if they have the built-in round trips.
-You can edit the file, and run it again with "posnet up -f FILE".`,
+them. You can edit the file, and run it again with "posnet up -f FILE".`,
 		Example: `  posnet fork ws://node.example:9000/ws
 
   # rehearse an upgrade: run the copy with another version of posnet
@@ -116,8 +114,8 @@ func (f *forkFlags) fork(cmd *cobra.Command, node endpoint.Endpoint) error {
 	if _, err := fmt.Fprintf(output.Escaping(cmd.ErrOrStderr()), "copied %s to %s\n", describeSnapshot(snapshot), f.files[0]); err != nil {
 		return err
 	}
-	for _, text := range f.omissions {
-		fmt.Fprintln(cmd.ErrOrStderr(), "Warning:", text)
+	if f.spec == nil {
+		fmt.Fprintln(cmd.ErrOrStderr(), "Warning:", unreportedSettings)
 	}
 
 	if f.binary != "" {
@@ -147,7 +145,8 @@ func (f *forkFlags) copyNetwork(cmd *cobra.Command, node endpoint.Endpoint) (*ge
 		return nil, nil, err
 	}
 	validators, validatorsErr := c.Validators(ctx, 0)
-	peers, peersErr := c.Peers(ctx)
+	var peers message.Peers
+	peersErr := c.Do(ctx, message.OpPeers, nil, &peers)
 	status, err := c.Status(ctx)
 	if err = cmp.Or(validatorsErr, peersErr, err); err != nil {
 		return nil, nil, err
@@ -169,19 +168,12 @@ func (f *forkFlags) copyNetwork(cmd *cobra.Command, node endpoint.Endpoint) (*ge
 	}
 
 	n := forkManifest(f.name, g.Params, validators, status.BuilderRule)
-	if g.Params.Staking.Enabled() {
+	copyRegions(&n.Spec, status, peers)
+	if f.spec != nil {
+		n.Spec = *f.spec
+	} else if g.Params.Staking.Enabled() {
 		copyStaking(&n.Spec, g.Params.Staking, staking.Validators)
 	}
-
-	switch {
-	case f.spec != nil:
-		n.Spec = *f.spec
-	case copyRegions(&n.Spec, status, peers):
-		f.omissions = []string{unreportedSettings}
-	default:
-		f.omissions = []string{unreportedSettings, unreportedRegions}
-	}
-
 	if err := f.features.applyTyped(&n.Spec); err != nil {
 		return nil, nil, err
 	}

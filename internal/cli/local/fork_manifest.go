@@ -60,8 +60,8 @@ func (f *forkFlags) encodeManifest(n *v1alpha1.PosNetwork) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, text := range slices.Backward(f.omissions) {
-		comment := "# Note: " + strings.ReplaceAll(text, "\n", "\n# ") + "\n"
+	if f.spec == nil {
+		comment := "# Note: " + strings.ReplaceAll(unreportedSettings, "\n", "\n# ") + "\n"
 		data = append([]byte(comment), data...)
 	}
 	if f.binary != "" { // the other program can know more than this one

@@ -1,47 +1,60 @@
 package local
 
 import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
-// A node reports the region of each node, and a hash of those and of their round trips. It does not report the round trips.
-// If the built-in ones give the same hash, the geography is known in full. Otherwise the copy gets no regions, because their
-// names would stand for other delays than in the original.
-
-// unreportedRegions explains why a copy lacks the regions of the original.
-const unreportedRegions = `the copy has no regions, because a node does not report the round trips of spec.regions:
-  to delay messages as the original does, copy that field and the regions of the validators from its manifest`
-
-// copyRegions gives the validators of a copy their regions. It reports false, and changes nothing, if the original has regions
-// that are not known in full.
-func copyRegions(spec *v1alpha1.PosNetworkSpec, node message.Status, peers []message.Peer) (isComplete bool) {
+// copyRegions gives the validators of a copy the distances that a node of the original applies. A validator that has no node
+// there gets the region of the reporting one. The result is validated with the manifest.
+func copyRegions(spec *v1alpha1.PosNetworkSpec, node message.Status, peers message.Peers) {
 	if node.Regions == nil || node.Regions.Hash == "" {
-		return true
+		return
 	}
 
-	original := &v1alpha1.PosNetworkSpec{Validators: []v1alpha1.Validator{{Name: node.Name, Region: node.Regions.Own}}}
-	for _, p := range peers {
-		original.Validators = append(original.Validators, v1alpha1.Validator{Name: p.Name, Region: p.Region})
-	}
-	if topology.Regions(original).Hash() != node.Regions.Hash {
-		return false
+	regions := map[string]string{manifestName(node.Name): node.Regions.Own}
+	for _, p := range peers.Peers {
+		regions[manifestName(p.Name)] = p.Region
 	}
 
-	regions := map[string]string{}
-	for _, v := range original.Validators {
-		regions[manifestName(v.Name)] = v.Region
+	fallback := cmp.Or(node.Regions.Own, topology.BuiltInRegions[0]) // a leaving node can have lost its region
+	isUsed := map[string]bool{}
+	for i, v := range spec.Validators {
+		spec.Validators[i].Region = cmp.Or(regions[v.Name], fallback)
+		isUsed[spec.Validators[i].Region] = true
 	}
 
-	placed := spec.DeepCopy()
-	for i, v := range placed.Validators {
-		placed.Validators[i].Region = regions[v.Name]
+	applied := map[[2]string]time.Duration{} // a pair that is missing has no delay
+	for _, r := range peers.RoundTrips {
+		applied[[2]string{r.From, r.To}] = r.Time
 	}
-	if len(topology.CheckRegions(placed)) > 0 { // a validator has no node, or all are in one region of spec.regions
-		return false
+	spec.Regions = ownRegions(slices.Sorted(maps.Keys(isUsed)), applied)
+}
+
+// ownRegions returns the entries of spec.regions for some regions in order. They omit what is built in.
+func ownRegions(names []string, roundTrips map[[2]string]time.Duration) (entries []v1alpha1.Region) {
+	for i, name := range names {
+		entry := v1alpha1.Region{Name: name, RoundTrips: map[string]v1alpha1.RoundTrip{}}
+
+		for _, other := range names[i:] {
+			var roundTrip v1alpha1.RoundTrip
+			roundTrip.Duration.Duration = roundTrips[[2]string{name, other}]
+
+			if usual, exists := topology.DefaultRoundTrip(name, other); !exists || usual != roundTrip.Duration.Duration {
+				entry.RoundTrips[other] = roundTrip
+			}
+		}
+
+		if len(entry.RoundTrips) > 0 || !slices.Contains(topology.BuiltInRegions, name) {
+			entries = append(entries, entry)
+		}
 	}
 
-	*spec = *placed
-	return true
+	return entries
 }

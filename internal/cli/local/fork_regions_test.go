@@ -3,6 +3,7 @@ package local
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/manifest"
@@ -10,24 +11,23 @@ import (
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
-func TestForkHasTheSameDelaysOrNone(t *testing.T) {
+func TestForkHasTheSameDelays(t *testing.T) {
 	const pair = "validators: [{name: a, stake: 1, region: japan}, {name: b, stake: 1, region: europe}"
+	const inLab = "validators: [{name: a, stake: 1, region: lab}, {name: b, stake: 1, region: "
 
-	for spec, want := range map[string]struct {
-		regions    string
-		isComplete bool
-	}{
-		"validators: [{name: a, stake: 1}, {name: b, stake: 1}]": {",", true},
+	for spec, entries := range map[string]int{
+		"validators: [{name: a, stake: 1}, {name: b, stake: 1}]": 0,
 
-		pair + "]": {"japan,europe", true},
-		pair + ", {name: api, stake: 0, region: brazil}]":               {"japan,europe", true},
-		pair + "], regions: [{name: lab, roundTrips: {japan: 1ms}}]":    {"japan,europe", true},
-		pair + "], regions: [{name: europe, roundTrips: {japan: 1ms}}]": {",", false},
+		pair + "]": 0,
+		pair + ", {name: api, stake: 0, region: brazil}]":              0,
+		pair + "], regions: [{name: lab, roundTrips: {japan: 1ms}}]":   0,
+		pair + "], regions: [{name: japan, roundTrips: {europe: 0s}}]": 1,
 
-		"validators: [{name: a, stake: 1, region: lab}, {name: b, stake: 1, region: lab}], regions: [{name: lab}]": {",", false},
+		inLab + "lab}], regions: [{name: lab}]":                                1,
+		inLab + "lab}], regions: [{name: lab, roundTrips: {lab: 3ms}}]":        1,
+		inLab + "europe}], regions: [{name: lab, roundTrips: {europe: 41ms}}]": 2,
 
-		// b has a stake, but no node.
-		"validators: [{name: a, stake: 1, region: japan}]": {",", false},
+		"validators: [{name: a, stake: 1, region: japan}]": 0, // b has a stake, but no node
 	} {
 		original, err := manifest.Read("test", strings.NewReader(
 			"{apiVersion: posnet.dev/v1alpha1, kind: PosNetwork, metadata: {name: own}, spec: {"+spec+"}}"))
@@ -37,15 +37,23 @@ func TestForkHasTheSameDelaysOrNone(t *testing.T) {
 
 		applied := topology.Regions(&original.Spec)
 		node := message.Status{Name: "a", Regions: &message.Regions{Own: applied.Nodes["a"], Hash: applied.Hash()}}
-		var peers []message.Peer
+		var peers message.Peers
 		for _, v := range original.Spec.Validators[1:] {
-			peers = append(peers, message.Peer{Name: v.Name, Region: v.Region})
+			peers.Peers = append(peers.Peers, message.Peer{Name: v.Name, Region: v.Region})
+		}
+		for from, others := range applied.RoundTrips {
+			for to, roundTrip := range others {
+				peers.RoundTrips = append(peers.RoundTrips, message.RoundTrip{From: from, To: to, Time: time.Duration(roundTrip)})
+			}
 		}
 
 		fork := &v1alpha1.PosNetworkSpec{Validators: []v1alpha1.Validator{{Name: "a", Stake: 1}, {Name: "b", Stake: 1}}}
-		isComplete := copyRegions(fork, node, peers)
-		if got := fork.Validators[0].Region + "," + fork.Validators[1].Region; got != want.regions || isComplete != want.isComplete {
-			t.Errorf("%s: got %q, %v", spec, got, isComplete)
+		copyRegions(fork, node, peers)
+
+		copied := topology.Regions(fork)
+		isSame := copied.Nodes["a"] == applied.Nodes["a"] && copied.Delay("a", "b") == applied.Delay("a", "b")
+		if errs := topology.CheckRegions(fork); len(errs) > 0 || !isSame || len(fork.Regions) != entries {
+			t.Errorf("%s: the copy has %+v and %+v, with the errors %v", spec, fork.Validators, fork.Regions, errs)
 		}
 	}
 }

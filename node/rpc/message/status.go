@@ -259,6 +259,15 @@ type Validator struct {
 // Peers is the response of op peers.
 type Peers struct {
 	Peers []Peer `json:"peers"`
+	// RoundTrips are those that the node applies between the regions. It is absent in a network without regions.
+	RoundTrips []RoundTrip `json:"roundTrips,omitempty"`
+}
+
+// RoundTrip is the time that a message takes to another region and back. Each pair is listed once.
+type RoundTrip struct {
+	From string        `json:"from"` // the region whose name sorts first
+	To   string        `json:"to"`
+	Time time.Duration `json:"time"` // in nanoseconds
 }
 
 // Peer is another validator to which this node connects.

@@ -715,6 +715,14 @@ export interface Responses {
   };
   peers: {
     peers: Peer[];
+    /** RoundTrips are those that the node applies between the regions. It is absent in a network without regions. */
+    roundTrips?: {
+      /** the region whose name sorts first */
+      from: string;
+      to: string;
+      /** in nanoseconds */
+      time: number;
+    }[];
   };
   status: Status;
   validators: {
