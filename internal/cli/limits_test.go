@@ -100,6 +100,7 @@ var limitChecks = map[string][]limitCheck{
 	"response of a server to `lab check`": {elsewhere, elsewhere},            // internal/cli/lab/dialogue
 	"servers of the [second lab]":         {elsewhere, elsewhere},            // internal/cli/lab and internal/cli/lab/server
 	"[experiment]":                        {elsewhere, elsewhere, elsewhere}, // internal/cli/test
+	"[latency by region]":                 {elsewhere, elsewhere, elsewhere}, // internal/nettest/transfers
 	"all files of `call -f`": {
 		refuses("more than %d bytes", requests(func(n int) []string { return []string{"{}", "{}" + strings.Repeat(" ", n-4)} })),
 		refuses("more than %d requests", requests(func(n int) []string { return []string{"{}", strings.Repeat("{}", n-1)} })),

@@ -688,7 +688,7 @@ spec:
                         type: string
                         x-kubernetes-validations:
                         - message: a round trip must be a duration from 0s to 1s,
-                            such as 40ms; a test's fault delay can add more
+                            such as 40ms
                           rule: self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(us|µs|ms|s|m|h))+$')
                             && duration(self) <= duration('1s')
                       description: roundTrips are the times to other regions and back,

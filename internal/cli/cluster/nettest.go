@@ -75,7 +75,7 @@ the test within two minutes.`,
 	f.AddFlags(cmd)
 	test.RejectPortFlags(cmd)
 	cmd.Flags().DurationVar(&f.timeout, "timeout", 0,
-		"time to wait for all verdicts; it begins again while a node catches up "+
+		"time to wait for all verdicts; outside an experiment, it begins again while a node catches up "+
 			"(default the steps' durations, plus 5m per step, 20m per test and --command-timeout)")
 	return cmd
 }
