@@ -76,7 +76,8 @@ func TestAdvanceKeepsWaitingRecords(t *testing.T) {
 	shop, payer := client.AccountOf("shop"), n.Account(0)
 
 	must(n.Client.Submit(t.Context(), client.Mint(shop, 5), client.SendOptions{}))(t)
-	if r := record(t, func(t testing.TB) { n.ReportingTo(t).Advance(fortnight) }); !r.failed || !strings.Contains(r.output.String(), "expire") {
+	r := record(t, func(t testing.TB) { n.ReportingTo(t).Advance(fortnight) })
+	if !r.failed || !strings.Contains(r.output.String(), "expire") {
 		t.Fatalf("the advance was not refused: %s", &r.output)
 	}
 	n.Advance(time.Hour)
