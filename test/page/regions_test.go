@@ -10,7 +10,7 @@ func TestPageFollowsRegions(t *testing.T) {
 	t.Parallel()
 
 	p := newTab(t)
-	network, page := startRevertible(t, posnettest.Spec("validators: [{name: bob, stake: 1}]"))
+	network, page := startRevertible(t, posnettest.Sample("single"), posnettest.Spec("validators: [{name: bob, stake: 1}]"))
 	p.open(page)
 	p.visit("validators")
 	p.awaitText(`bob\s+● online`)
