@@ -185,7 +185,10 @@ class Network:
         return height
 
     def advance(self, by: timedelta) -> datetime:
-        """Moves the chain's time forward, mines a block, and returns its time. It fails while mints wait that would expire."""
+        """Moves the chain's time forward, mines a block, and returns its time.
+
+        It fails while mints wait that would expire.
+        """
         if not isinstance(by, timedelta):
             raise TypeError(f"by is {excerpt(by)}: it must be a timedelta, such as timedelta(days=14)")
 
