@@ -2,6 +2,7 @@ package test
 
 import (
 	"fmt"
+	"slices"
 
 	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -27,8 +28,21 @@ var temporaryRules = []temporaryRule{
 	{"reset", "has no chain to reset", func(s *v1alpha1.PosNetworkSpec) { s.Reset = nil }},
 	{"hibernate", "must run", func(s *v1alpha1.PosNetworkSpec) { s.Hibernate = false }},
 	{"paused", "must run", func(s *v1alpha1.PosNetworkSpec) { s.Paused = false }},
+	{"template.priorityClassName", "must preempt no other pod", clearPriority},
 	{"storage.whenDeleted", "leaves no data", func(s *v1alpha1.PosNetworkSpec) { s.Storage.WhenDeleted = v1alpha1.DeleteVolumes }},
 	{"disruption.allowDestructiveTests", "allows all tests", func(s *v1alpha1.PosNetworkSpec) { s.Disruption.AllowDestructiveTests = true }},
+}
+
+func clearPriority(spec *v1alpha1.PosNetworkSpec) {
+	spec.Template.PriorityClassName = ""
+
+	spec.Validators = slices.Clone(spec.Validators)
+	for i, v := range spec.Validators {
+		if v.Template != nil {
+			spec.Validators[i].Template = v.Template.DeepCopy()
+			spec.Validators[i].Template.PriorityClassName = ""
+		}
+	}
 }
 
 // noClients selects the pods that both have and lack a label. The operator and the load are admitted in any case.

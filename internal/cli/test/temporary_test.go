@@ -13,6 +13,7 @@ import (
 
 // undoingValues have a value for the field of each rule that no temporary network may have.
 var undoingValues = map[string]string{
+	"template.priorityClassName":       "high",
 	"api.service":                      "{type: LoadBalancer, annotations: {hostname: live.example}}",
 	"api.forwardTo":                    "other",
 	"api.networkPolicyPeers":           "[{podSelector: {}}]",
@@ -75,6 +76,12 @@ func TestTemporaryRules(t *testing.T) {
 			expectRefusal(t, field, "--runs", "1")
 		})
 	}
+}
+
+func TestTemporaryValidatorHasNoPriority(t *testing.T) {
+	writeStudy(t, "", oneStep)
+
+	expectRefusal(t, "priorityClassName", "--vary", "validators.ann.template.priorityClassName=low,high")
 }
 
 // The defaults of these fields admit clients, keep volumes, and forbid destructive tests.
