@@ -53,7 +53,7 @@ func (d *experimentDriver) newRun(c test.ClusterCase) (*temporaryRun, error) {
 		own.namespace = cmp.Or(namespace, own.namespace)
 	}
 
-	return &temporaryRun{cluster: &own, test: c.Test.Spec, network: c.Network.Spec}, nil
+	return &temporaryRun{cluster: &own, test: c.Test.Spec, network: c.Network.Spec, original: c.Network.Name}, nil
 }
 
 // Check implements test.Cluster. A full quota is no error, because a run waits for it.

@@ -9,9 +9,11 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"os/signal"
 	"slices"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -54,14 +56,15 @@ type experimentCluster struct {
 	files string
 
 	// refuse returns the error message for a request, such as "create network 2", or "" to grant it.
-	refuse       func(request string) string
-	verdicts     map[int]v1alpha1.Verdict // by run; the others pass
-	runTime      time.Duration
-	claimTime    time.Duration
-	missingRight string
-	isNameTaken  bool
-	snapshot     string            // the content of the cluster's snapshot
-	selector     map[string]string // of the user's own Service
+	refuse         func(request string) string
+	verdicts       map[int]v1alpha1.Verdict // by run; the others pass
+	runTime        time.Duration
+	claimTime      time.Duration
+	missingRight   string
+	isNameTaken    bool
+	hasOldOperator bool
+	snapshot       string            // the content of the cluster's snapshot
+	selector       map[string]string // of the user's own Service
 
 	mu         sync.Mutex
 	start      time.Time
@@ -79,6 +82,12 @@ type fakeRun struct {
 	network          *v1alpha1.PosNetwork
 	created, deleted time.Time
 	isDeleted        bool
+}
+
+// An experiment handles a signal. The first such call starts goroutines of the runtime, which must not belong to virtual time.
+func TestMain(m *testing.M) {
+	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
+	m.Run()
 }
 
 // withExperimentCluster runs a function in virtual time, in a directory of its own.
@@ -248,6 +257,8 @@ func (m *experimentCluster) withStatus(name string) *v1alpha1.PosTest {
 	if time.Since(r.created) >= m.runTime {
 		t.Status.Verdict = cmp.Or(m.verdicts[m.index(name)+1], v1alpha1.VerdictPassed)
 		t.Status.Steps = []v1alpha1.TestStepStatus{{Name: "measure", Verdict: t.Status.Verdict, StartTime: &metav1.MicroTime{Time: r.created}}}
+	} else if m.hasOldOperator {
+		t.Status.Steps = []v1alpha1.TestStepStatus{{Name: "measure", StartTime: &metav1.MicroTime{Time: r.created}}}
 	}
 	return t
 }

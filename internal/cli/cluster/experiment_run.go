@@ -13,6 +13,7 @@ import (
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
 	apitypes "k8s.io/apimachinery/pkg/types"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -41,9 +42,10 @@ const (
 
 // temporaryRun is one run of an experiment. Its name is cluster.network.
 type temporaryRun struct {
-	cluster *cluster
-	test    v1alpha1.PosTestSpec
-	network v1alpha1.PosNetworkSpec
+	cluster  *cluster
+	test     v1alpha1.PosTestSpec
+	network  v1alpha1.PosNetworkSpec
+	original string // the name of the network in the files
 
 	testUID    apitypes.UID // empty until the test is created
 	hasNetwork bool
@@ -157,7 +159,13 @@ func (r *temporaryRun) metadata() metav1.ObjectMeta {
 }
 
 func (r *temporaryRun) createObject(ctx context.Context, object any, flags []string) (apitypes.UID, error) {
-	text, err := json.Marshal(object)
+	fields, err := runtime.DefaultUnstructuredConverter.ToUnstructured(object)
+	if err != nil {
+		return "", err
+	}
+	renameInSelectors(fields, r.original, r.name())
+
+	text, err := json.Marshal(fields)
 	if err != nil {
 		return "", err
 	}
@@ -175,12 +183,21 @@ func (r *temporaryRun) follow(ctx context.Context, timeout time.Duration, run *t
 	t := &v1alpha1.PosTest{Name: r.name(), UID: r.testUID}
 	err := r.cluster.awaitVerdict(waiting, t, func() error {
 		p.Show(&t.Status)
-		return nil
+		return checkOperator(&t.Status)
 	})
 	run.Test.Status = t.Status
 
 	if err != nil {
 		return cmp.Or(context.Cause(waiting), err) // the message of awaitVerdict says that the test continues
+	}
+	return nil
+}
+
+// checkOperator refuses an operator of 0.9.0, which stores no stakes. It would ignore the load's own image, and never delete
+// the run of a killed command.
+func checkOperator(s *v1alpha1.PosTestStatus) error {
+	if len(s.Steps) > 0 && s.Steps[0].StartTime != nil && s.Steps[0].Stake == nil {
+		return errors.New("an experiment needs an operator and CRDs of posnet 0.10.0 or later: upgrade them")
 	}
 	return nil
 }

@@ -15,7 +15,9 @@ import (
 // Service of the user's own can select the original's pods by such a label, and would then send its clients to both networks.
 
 // sharedLabels are those that the operator gives to the pods of all networks alike.
-var sharedLabels = []string{"app.kubernetes.io/name", "app.kubernetes.io/component", "app.kubernetes.io/managed-by", "posnet.dev/validator"}
+var sharedLabels = []string{
+	"app.kubernetes.io/name", "app.kubernetes.io/component", "app.kubernetes.io/managed-by", "posnet.dev/validator", "posnet.dev/role",
+}
 
 // checkServices returns an error if a Service would select the pods of a run, at its start or after an edit.
 func (c *cluster) checkServices(ctx context.Context, t *v1alpha1.PosTest, n *v1alpha1.PosNetwork) error {

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"encoding/json"
 	"os"
 	"reflect"
 	"regexp"
@@ -385,4 +386,46 @@ func TestExperimentTakesNoClientsOfAService(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestOldOperatorEndsTheExperiment(t *testing.T) {
+	withExperimentCluster(t, func(t *testing.T, m *experimentCluster) {
+		m.hasOldOperator = true
+		m.run("--runs 2", usage.ExitUnknown, "upgrade")
+
+		m.expectAllDeleted()
+		if len(m.runs) != 1 {
+			t.Errorf("%d runs have begun", len(m.runs))
+		}
+	})
+}
+
+func TestPlacementRulesSelectTheTemporaryNetwork(t *testing.T) {
+	const template = `template: {topologySpreadConstraints: [{maxSkew: 1, topologyKey: zone, whenUnsatisfiable: DoNotSchedule,
+  labelSelector: {matchLabels: {posnet.dev/network: study, team: study},
+    matchExpressions: [{key: app.kubernetes.io/instance, operator: In, values: [other, study]}]}}]}`
+
+	withExperimentCluster(t, func(t *testing.T, m *experimentCluster) {
+		m.files = strings.NewReplacer(
+			"spec: {validators: [{name: ann, stake: 1}]", "spec: {"+template+", validators: [{name: ann, stake: 9007199254740991}]",
+			"for: 10s", "for: 10s, apply: {"+template+"}",
+		).Replace(study)
+		m.run("--runs 1", 0)
+
+		r := m.runs[0]
+		var edit v1alpha1.PosNetworkSpec
+		if err := json.Unmarshal(r.test.Spec.Steps[0].Apply.Raw, &edit); err != nil {
+			t.Fatal(err)
+		}
+
+		want := "app.kubernetes.io/instance in (other," + r.name + "),posnet.dev/network=" + r.name + ",team=study"
+		for _, spec := range []v1alpha1.PosNetworkSpec{r.network.Spec, edit} {
+			if got := metav1.FormatLabelSelector(spec.Template.TopologySpreadConstraints[0].LabelSelector); got != want {
+				t.Errorf("the pods are spread by %s, want %s", got, want)
+			}
+		}
+		if stake := r.network.Spec.Validators[0].Stake; stake != 1<<53-1 {
+			t.Errorf("the stake has become %d", stake)
+		}
+	})
 }

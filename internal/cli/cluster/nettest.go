@@ -5,7 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"os/signal"
 	"slices"
+	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -133,6 +136,9 @@ func (f *testCommand) runTests(cmd *cobra.Command) ([]*testreport.Run, error) {
 
 // runExperiments gives each run a temporary network. ctx also ends with --timeout.
 func (f *testCommand) runExperiments(ctx context.Context, cmd *cobra.Command) ([]*testreport.Run, error) {
+	// Ctrl-C also ends a reader such as tee. The next line of output must not end this process before it has deleted its runs.
+	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
+
 	untimed := cmd.Context()
 	cmd.SetContext(ctx)
 	defer cmd.SetContext(untimed)
