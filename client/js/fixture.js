@@ -1,9 +1,11 @@
 // What the networks of testing.js must close and undo at their end.
-/** @import { OwnNodes } from "./program.js" */
+/** @import { StartOptions } from "./testing.js" */
 import { readActivity, readNetworkId } from "./activity.js";
+import { checkInteger, describe } from "./arguments.js";
 import { Flows } from "./flows.js";
+import { defaultProgram } from "./lookup.js";
 import { newResetError } from "./payments.js";
-import { AttachedNodes } from "./program.js";
+import { AttachedNodes, OwnNodes } from "./program.js";
 import { Turns, whenForgotten } from "./runner.js";
 import { Wait } from "./waits.js";
 
@@ -143,4 +145,29 @@ export class Fixture {
       await this.nodes.close(this.hasTurns);
     }
   }
+}
+
+/**
+ * Checks the options of a start, and returns the nodes for a fixture.
+ * @param {StartOptions} options
+ * @param {boolean} isOfSuite
+ */
+export function newNodes(options, isOfSuite) {
+  const { sample = "", spec, manifest, files = [], seed, program = defaultProgram(), attach } = options;
+  if (typeof program !== "string") throw new TypeError(`program is ${program}: it must be a path in a string`);
+  if (typeof files !== "object" || !(Symbol.iterator in files)) {
+    throw new TypeError(`files is ${describe(files)}: it must be an array of paths`);
+  }
+  if (typeof sample !== "string") throw new TypeError(`sample is ${sample}: it must be a name, such as "staking"`);
+  if (seed !== undefined) checkInteger("seed", seed, 0);
+
+  const hasManifest = manifest || files.length > 0;
+  if (sample && hasManifest) {
+    throw new TypeError("sample cannot be combined with manifest or files: to change the sample, use spec");
+  }
+  if (spec && hasManifest) {
+    throw new TypeError("spec cannot be combined with manifest or files: put the settings into the manifest");
+  }
+
+  return attach && process.env.POSNET_URLS ? new AttachedNodes(program, isOfSuite) : new OwnNodes(program);
 }

@@ -76,7 +76,7 @@ export interface TestNetwork {
   account(index: number): Key;
   /** Makes blocks now, one by default. Returns the height when all online nodes have it. */
   mine(blocks?: number | null): Promise<number>;
-  /** Moves the chain's time forward, mines a block, and returns its time. It fails while mints wait that would expire. */
+  /** Moves the chain's time forward, mines a block, and returns its time. It fails if waiting mints would expire. */
   advance(milliseconds: number): Promise<Date>;
   /** Returns the chain's time: the one that a block would get now. */
   time(): Promise<Date>;

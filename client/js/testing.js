@@ -4,12 +4,11 @@
 import { Network, devKey, isKeyed } from "posnet-client";
 import { readActivity } from "./activity.js";
 import {
-  checkInteger, checkSize, checkString, checkpointName, checkpointWords, describe, readOptions, specText,
+  checkInteger, checkSize, checkString, checkpointName, checkpointWords, readOptions, specText,
 } from "./arguments.js";
-import { Fixture, keepUnowned, logsCommand, unowned } from "./fixture.js";
-import { defaultProgram } from "./lookup.js";
+import { Fixture, keepUnowned, logsCommand, newNodes, unowned } from "./fixture.js";
 import { CallGuard, newResetError } from "./payments.js";
-import { AttachedNodes, OwnNodes } from "./program.js";
+import { OwnNodes } from "./program.js";
 import {
   addFileHook, atEnd, isCutOff, isFile, isInMocha, isInVitestOrJest, isSuite, isTest, readJestTest, suiteOf,
 } from "./runner.js";
@@ -386,30 +385,6 @@ class TestNetwork {
       : "omit attach";
     throw new Error(`${command} needs the test's own network, but this one is from POSNET_URLS: ${advice}`);
   }
-}
-
-/**
- * @param {api.StartOptions} options
- * @param {boolean} isOfSuite
- */
-function newNodes(options, isOfSuite) {
-  const { sample = "", spec, manifest, files = [], seed, program = defaultProgram(), attach } = options;
-  if (typeof program !== "string") throw new TypeError(`program is ${program}: it must be a path in a string`);
-  if (typeof files !== "object" || !(Symbol.iterator in files)) {
-    throw new TypeError(`files is ${describe(files)}: it must be an array of paths`);
-  }
-  if (typeof sample !== "string") throw new TypeError(`sample is ${sample}: it must be a name, such as "staking"`);
-  if (seed !== undefined) checkInteger("seed", seed, 0);
-
-  const hasManifest = manifest || files.length > 0;
-  if (sample && hasManifest) {
-    throw new TypeError("sample cannot be combined with manifest or files: to change the sample, use spec");
-  }
-  if (spec && hasManifest) {
-    throw new TypeError("spec cannot be combined with manifest or files: put the settings into the manifest");
-  }
-
-  return attach && process.env.POSNET_URLS ? new AttachedNodes(program, isOfSuite) : new OwnNodes(program);
 }
 
 /** @type {typeof api.startNetwork} */
