@@ -124,7 +124,7 @@ func addEdit(network *unstructured.Unstructured, text []byte) error {
 	return nil
 }
 
-// mergeFields merges objects, and validators by name. It replaces all other values.
+// mergeFields merges objects, and validators and regions by name. It replaces all other values.
 func mergeFields(old, edit any) any {
 	fields, wasObject := old.(map[string]any)
 	changes, isObject := edit.(map[string]any)
@@ -133,9 +133,10 @@ func mergeFields(old, edit any) any {
 	}
 
 	for key, value := range changes {
-		validators, wasList := fields[key].([]any)
-		if list, isList := value.([]any); key == "validators" && wasList && isList {
-			value = mergeByName(validators, list)
+		hasNames := key == "validators" || key == "regions"
+		items, wasList := fields[key].([]any)
+		if list, isList := value.([]any); hasNames && wasList && isList {
+			value = mergeByName(items, list)
 		}
 		fields[key] = mergeFields(fields[key], value)
 	}

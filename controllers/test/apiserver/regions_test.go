@@ -41,6 +41,9 @@ func TestRegionsChangeWithoutRestart(t *testing.T) {
     - name: one
       apply: {validators: [{name: bob, region: lab}], regions: [{name: lab, roundTrips: {europe: 40ms}}]}
       until: "blocks >= 1"
+    - name: two
+      apply: {regions: [{name: europe, roundTrips: {us-east: 10ms}}]}
+      until: "blocks >= 1"
 `)
 	r.awaitVerdict("move", v1alpha1.VerdictPassed, "")
 
