@@ -22,7 +22,7 @@ type Region struct {
 //
 // +kubebuilder:validation:Type=string
 // +kubebuilder:validation:MaxLength=20
-// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(us|µs|ms|s|m|h))+$') && duration(self) <= duration('1s')",message="a round trip must be a duration from 0s to 1s, such as 40ms"
+// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ns|us|µs|ms|s|m|h))+$') && duration(self) <= duration('1s')",message="a round trip must be a duration from 0s to 1s, such as 40ms"
 type RoundTrip struct {
 	metav1.Duration `json:",inline"`
 }

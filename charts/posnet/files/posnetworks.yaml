@@ -689,7 +689,7 @@ spec:
                         x-kubernetes-validations:
                         - message: a round trip must be a duration from 0s to 1s,
                             such as 40ms
-                          rule: self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(us|µs|ms|s|m|h))+$')
+                          rule: self.matches('^([0-9]{1,6}([.][0-9]{1,9})?(ns|us|µs|ms|s|m|h))+$')
                             && duration(self) <= duration('1s')
                       description: roundTrips are the times to other regions and back,
                         by their names, from 0s to 1s. Each direction takes half.
