@@ -143,10 +143,16 @@ func TestInvalidRegions(t *testing.T) {
 	const inLab = "validators: [{name: a, stake: 1, region: europe}, {name: b, stake: 1, region: lab}]\n"
 
 	for name, tt := range map[string]struct{ spec, fields string }{
-		"no regions":                {"validators: [{name: a, stake: 1}]", ""},
-		"a pair under either name":  {inLab + "regions: [{name: lab}, {name: europe, roundTrips: {lab: 1ms}}]", ""},
-		"a pair twice":              {inLab + "regions: [{name: lab, roundTrips: {europe: 1s}}, {name: europe, roundTrips: {lab: 1000ms}}]", ""},
-		"an unused region":          {inLab + "regions: [{name: lab, roundTrips: {europe: 1ms}}, {name: moon}]", ""},
+		"no regions":               {"validators: [{name: a, stake: 1}]", ""},
+		"a pair under either name": {inLab + "regions: [{name: lab}, {name: europe, roundTrips: {lab: 1ms}}]", ""},
+		"a pair twice":             {inLab + "regions: [{name: lab, roundTrips: {europe: 1s}}, {name: europe, roundTrips: {lab: 1000ms}}]", ""},
+		"an unused region":         {inLab + "regions: [{name: lab, roundTrips: {europe: 1ms}}, {name: moon}]", ""},
+		"similar names":            {inLab + "regions: [{name: lab, roundTrips: {europe: 1ms}}, {name: us-west}, {name: europe2}, {name: brazil}]", ""},
+		"a similar name in use":    {"validators: [{name: a, stake: 1, region: europa}]\nregions: [{name: europa}]", ""},
+		"misspelled overrides": {
+			"validators: [{name: a, stake: 1, region: japan}]\nregions: [{name: japn}, {name: europa}, {name: barzil}, {name: australiaa}]",
+			"spec.regions[0].name spec.regions[1].name spec.regions[2].name spec.regions[3].name",
+		},
 		"all in one region":         {"validators: [{name: a, stake: 1, region: lab, replicas: 3}]\nregions: [{name: lab}]", ""},
 		"a validator without one":   {"validators: [{name: a, stake: 1}, {name: b, stake: 1, region: japan}]", "spec.validators[0].region"},
 		"a full node without one":   {"validators: [{name: a, stake: 1, region: japan}, {name: b, stake: 0}]", "spec.validators[1].region"},
