@@ -168,11 +168,13 @@ func (f *forkFlags) copyNetwork(cmd *cobra.Command, node endpoint.Endpoint) (*ge
 	}
 
 	n := forkManifest(f.name, g.Params, validators, status.BuilderRule)
-	copyRegions(&n.Spec, status, peers)
 	if f.spec != nil {
 		n.Spec = *f.spec
 	} else if g.Params.Staking.Enabled() {
 		copyStaking(&n.Spec, g.Params.Staking, staking.Validators)
+	}
+	if f.spec == nil { // last, because copyStaking replaces the validators
+		copyRegions(&n.Spec, status, peers)
 	}
 	if err := f.features.applyTyped(&n.Spec); err != nil {
 		return nil, nil, err
