@@ -53,13 +53,18 @@ func planTopology(s *state.Observed, removed []string) (*topology.Topology, erro
 }
 
 // leavingOverrides returns the settings that validators had before their removal from the spec. One whose pod fails
-// gets those of the network instead, because no edit could correct its own.
+// gets those of the network instead, because no edit could correct its own. It stays in its region, which cannot make it fail.
 func leavingOverrides(s *state.Observed) map[string]v1alpha1.Validator {
 	overrides := map[string]v1alpha1.Validator{}
 	for _, name := range s.Keys.Leaving {
 		_, hasIssue := s.PodIssues[name]
 		isFailing := hasIssue && !s.AwaitsScheduler(name)
-		if set := s.Cluster.StatefulSets[name]; set != nil && !isFailing {
+
+		switch set := s.Cluster.StatefulSets[name]; {
+		case set == nil:
+		case isFailing:
+			overrides[name] = v1alpha1.Validator{Region: resources.ReadOverrides(set).Region}
+		default:
 			overrides[name] = resources.ReadOverrides(set)
 		}
 	}
