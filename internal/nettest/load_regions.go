@@ -23,7 +23,9 @@ func (m loadMeter) measureRegions(totals *LoadTotals) {
 	if count := len(totals.Regions); count > 0 && count <= MaxLoadRegions {
 		counters.Regions = map[string][]byte{}
 		for name, region := range totals.Regions {
-			counters.Regions[name] = region.Latency.encode()
+			if len(name) <= maxWordBytes { // a node reports it
+				counters.Regions[name] = region.Latency.encode()
+			}
 		}
 	}
 
