@@ -198,3 +198,37 @@ func TestCommandsDuringAConfirmation(t *testing.T) {
 		}
 	})
 }
+
+// Mining can take hours. An advance that waits for it must not hold up the commands that would not.
+func TestCommandsOvertakeAnAdvanceThatWaitsForMining(t *testing.T) {
+	for _, c := range allCommands {
+		if c.name == "mine" || c.name == "advance" {
+			continue
+		}
+
+		simulate(t, func(f *fixture) {
+			prepare(f)
+			miner, err := f.env.turns.take(f.t.Context(), toMine)
+			f.must(err)
+
+			var wg sync.WaitGroup
+			var advanceErr error
+			wg.Go(func() { advanceErr = f.Advance(f.t.Context(), time.Hour, 1, func(mining.Progress) {}) })
+			time.Sleep(afterwards)
+
+			const miningTime = time.Minute
+			start := time.Now()
+			wg.Go(func() {
+				time.Sleep(miningTime)
+				miner.end()
+			})
+			if err := c.run(f); err != nil || time.Since(start) >= miningTime {
+				t.Errorf("%s returns %v after %v", c.name, err, time.Since(start))
+			}
+
+			if wg.Wait(); (advanceErr != nil) != (c.scope == replacesChain) {
+				t.Errorf("after %s, the advance returns %v", c.name, advanceErr)
+			}
+		})
+	}
+}

@@ -53,6 +53,7 @@ var (
 
 // turns lets commands act as soon as all resources of their claim are free. Those that need theSpec keep the order of their
 // arrival, so that no edit slips in before a revert that waits. Others may overtake, because they may be what it waits for.
+// An advance keeps no command waiting while it waits for mining, which can take hours.
 //
 // A command has at most one turn at a time, and gets all of its resources at once. So no two can wait for each other.
 // Only yieldFaults waits within a turn, and only for commands that need nothing else.
@@ -127,7 +128,9 @@ func (q *turns) grant() {
 	var reserved resource
 	for _, t := range q.waiting {
 		if t.resources&(q.busy|reserved) != 0 {
-			reserved |= t.resources & theSpec
+			if awaitsMining := t.resources&q.busy&theMiner != 0; !awaitsMining {
+				reserved |= t.resources & theSpec
+			}
 			waiting = append(waiting, t)
 			continue
 		}
