@@ -44,6 +44,26 @@ func TestLockstepStartsWhenAllNodesHaveTheOrder(t *testing.T) {
 	}
 }
 
+// An order in lockstep does not expire.
+func TestLockstepEndsIfTheRunFailsBeforeItsStart(t *testing.T) {
+	for status, want := range map[int]string{
+		message.StatusServiceUnavailable: errStillRunning.Error(),
+		message.StatusForbidden:          "c rejects the order",
+	} {
+		withLockstep(t, func(t *testing.T, n *fakeNetwork) {
+			n.nodes[2].rejection = message.Response{Status: status, Error: "refused"}
+
+			checkError(t, n.run(t.Context(), Progress{Blocks: 2}), want)
+			for _, node := range n.nodes[:2] {
+				node.wantOrders(t, "to 12 for 0s", "to 12 for 0s")
+				if node.lastOrder().Lockstep {
+					t.Errorf("after the status %d, a node stays in lockstep", status)
+				}
+			}
+		})
+	}
+}
+
 func TestLockstepEndsWhenAllNodesHaveTheBlocks(t *testing.T) {
 	withLockstep(t, func(t *testing.T, n *fakeNetwork) {
 		n.beforePoll = func(poll int) { n.nodes[2].isDown = poll > 1 && poll < 10 }

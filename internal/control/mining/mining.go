@@ -141,6 +141,7 @@ type run struct {
 	advancedAt time.Time  // when that has last changed
 	haltedAt   time.Time  // since when the chain is halted; zero: it is not
 	newTime    types.Time // of the chain, once Advance is stored
+	hasOrdered bool       // any order was sent
 	hasStarted bool       // nodes were ordered to start heights
 }
 
@@ -347,6 +348,7 @@ func (r *run) order(ctx context.Context, seen observation) error {
 
 // send returns an error if a node will never follow the order.
 func (r *run) send(ctx context.Context, order message.Mining) error {
+	r.hasOrdered = true
 	r.forEach(func(l *link) { l.send(ctx, order, r.network.Authority) })
 
 	for _, n := range r.network.Nodes {
@@ -357,10 +359,10 @@ func (r *run) send(ctx context.Context, order message.Mining) error {
 	return nil
 }
 
-// close ends the orders of an incomplete run. Those that it cannot reach expire.
+// close ends the orders of an incomplete run. Those that it cannot reach expire, but their lockstep lasts up to the target.
 func (r *run) close(ctx context.Context) {
 	r.forEach(func(l *link) {
-		if r.hasStarted && r.progress.Height < r.progress.Target {
+		if r.hasOrdered && r.progress.Height < r.progress.Target {
 			l.poll(ctx) // an interrupt may have closed the connection
 			l.send(ctx, message.Mining{Height: r.progress.Target, Absent: l.order.Absent}, r.network.Authority)
 		}
