@@ -48,8 +48,6 @@ def limit(proxy, clock, limited, value, status=429):
         ("7", 429, 7),
         ("7", 503, 7),
         ("Sun, 06 Nov 1994 08:49:44 GMT", 429, 7),
-        ("3600", 429, 20),
-        pytest.param("9" * 5000, 429, 20, id="huge"),
         ("Sun, 06 Nov 1994 08:00:00 GMT", 429, 0),
         ("Sun, 06 Nov 99999999999999999999 08:49:44 GMT", 429, 0),
         ("-7", 429, 0),
@@ -75,6 +73,27 @@ def test_a_transfer_waits_and_pays_once(proxy, clock, client, payer, shop, op, i
 
     assert times[0] >= 7
     assert [client.resolve(pending)] == client.history(shop)
+
+
+@pytest.mark.parametrize("value", ["60", pytest.param("9" * 5000, id="huge")])
+@pytest.mark.parametrize("op", ["status", "balance"])
+def test_a_transfer_sends_nothing_in_a_pause_beyond_its_timeout(proxy, clock, payer, shop, op, value):
+    limited = Client(proxy.address, timeout=2)
+    times = limit(proxy, clock, op, value)
+
+    with pytest.raises(UnreachableError):
+        limited.transfer(payer, shop, 1, wait=False)
+    assert times == []
+    assert clock.now < 3
+
+
+def test_a_loop_sends_nothing_in_a_pause_beyond_its_timeout(proxy, clock):
+    blocks = Client(proxy.address).follow_blocks(timeout=2)
+    times = limit(proxy, clock, "status", 60)
+
+    with pytest.raises(UnreachableError):
+        next(blocks)
+    assert times == []
 
 
 def test_a_loop_waits(proxy, clock):

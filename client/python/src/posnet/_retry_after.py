@@ -1,7 +1,7 @@
 """Honors the header Retry-After, with which a gateway asks for a pause.
 
 Until the pause ends, a call sends nothing to that address, and gets the same response again. So its retries run as
-usual, and can select another node. The pause ends with the call's timeout at the latest, and binds no other call.
+usual, and can select another node. If the timeout comes first, the call fails. A pause binds no other call.
 """
 
 from __future__ import annotations
@@ -23,13 +23,11 @@ class Pauses:
     """The pauses that gateways have requested from one call."""
 
     def __init__(self) -> None:
-        self._deadline = 0.0
         self._by_url: dict[str, tuple[float, Reply]] = {}  # the end of a pause, and the response that has begun it
 
     @contextmanager
-    def until(self, deadline: float) -> Iterator[None]:
+    def applied(self) -> Iterator[None]:
         """Applies the pauses to the requests within."""
-        self._deadline = deadline
         token = _current.set(self)
         try:
             yield
@@ -46,7 +44,7 @@ class Pauses:
             return None
 
         end, reply = self._by_url[address.http_url]
-        return reply if monotonic() < min(end, self._deadline) else None
+        return reply if monotonic() < end else None
 
 
 _current: ContextVar[Pauses | None] = ContextVar("pauses", default=None)

@@ -114,7 +114,7 @@ class Stream:
             time.sleep(MAX_DELAY)
 
     def _subscribe(self) -> Iterator[_Step]:
-        with self._pauses.until(self._deadline):
+        with self._pauses.applied():
             self._node.status()
         if self._reverts is None:
             self._reverts = self._node.reverts
