@@ -22,7 +22,10 @@ func (p *planner) planClock(dir *state.NetworkDir, in topology.Input) error {
 
 	ahead := topology.SnapshotLead(in)
 	if err := p.checkTimeAhead(ahead); err != nil {
-		return err
+		if ahead > topology.ToleratedLead {
+			return err
+		}
+		ahead = 0 // the nodes keep the host's time, as in a cluster
 	}
 	return dir.SetTimeAhead(ahead)
 }

@@ -24,11 +24,13 @@ func chainFrom(ahead time.Duration) supervisor.NewChain {
 func TestChainContinuesFromTheTimeOfItsSnapshot(t *testing.T) {
 	s := supervise(t, hibernated, nil)
 
-	for _, c := range []struct{ snapshot, want time.Duration }{{100 * time.Hour, 100 * time.Hour}, {time.Second, 0}, {-time.Hour, 0}} {
-		s.must(s.Reset(chainFrom(c.snapshot)))
+	for _, ahead := range []time.Duration{100 * time.Hour, time.Minute, 0, -time.Hour} {
+		start := time.Now()
+		s.must(s.Reset(chainFrom(ahead)))
 
-		if got, err := clockfile.Read(s.Dir.Path()); err != nil || got.Round(time.Hour) != c.want || (got == 0) != (c.want == 0) {
-			t.Errorf("a snapshot that is %v ahead gives the offset %v: %v", c.snapshot, got, err)
+		got, err := clockfile.Read(s.Dir.Path())
+		if err != nil || got > max(0, ahead) || got < ahead-time.Since(start) {
+			t.Errorf("a snapshot that is %v ahead gives the offset %v: %v", ahead, got, err)
 		}
 	}
 
@@ -39,8 +41,11 @@ func TestChainContinuesFromTheTimeOfItsSnapshot(t *testing.T) {
 
 func TestSnapshotFromTheFutureNeedsNodesThatFollow(t *testing.T) {
 	s := supervise(t, hibernated, stubs(t))
-	s.must(s.Reset(chainFrom(-time.Hour)))
+	s.must(s.Reset(chainFrom(time.Minute)))
 
+	if got, err := clockfile.Read(s.Dir.Path()); err != nil || got != 0 {
+		t.Errorf("another program gets the offset %v: %v", got, err)
+	}
 	if err := s.Reset(chainFrom(time.Hour)); err == nil {
 		t.Error("the snapshot is accepted for another program")
 	}

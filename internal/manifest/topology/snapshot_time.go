@@ -5,24 +5,22 @@ import (
 	"time"
 )
 
-// toleratedLead is how far the clock of a snapshot's host may be ahead. The time of the new chain stands still for so long.
-const toleratedLead = time.Minute
+// ToleratedLead is how far a snapshot may be ahead of nodes that cannot advance their time, because clocks differ.
+// The time of the new chain stands still for so long.
+const ToleratedLead = time.Minute
 
 // SnapshotLead returns how far the snapshot of a new network is in the future, as after posnet mine --advance.
-// It is 0 if different clocks explain that.
+// The times of snapshots are rounded up, which alone is no lead.
 func SnapshotLead(in Input) time.Duration {
 	if in.Snapshot == nil {
 		return 0
 	}
-	if lead := in.Snapshot.Origin.Time.Sub(in.Time); lead > toleratedLead {
-		return lead
-	}
-	return 0
+	return max(0, in.Snapshot.Origin.Time.Sub(in.Time.RoundUp()))
 }
 
 // CheckSnapshotTime is for nodes that cannot advance their time. It returns an error if their chain would begin in the future.
 func CheckSnapshotTime(in Input) error {
-	if SnapshotLead(in) == 0 {
+	if SnapshotLead(in) <= ToleratedLead {
 		return nil
 	}
 
