@@ -174,7 +174,9 @@ func (f *forkFlags) copyNetwork(cmd *cobra.Command, node endpoint.Endpoint) (*ge
 		copyStaking(&n.Spec, g.Params.Staking, staking.Validators)
 	}
 	if f.spec == nil { // last, because copyStaking replaces the validators
-		copyRegions(&n.Spec, status, peers)
+		if err := copyRegions(&n.Spec, status, peers); err != nil {
+			return nil, nil, err
+		}
 	}
 	if err := f.features.applyTyped(&n.Spec); err != nil {
 		return nil, nil, err

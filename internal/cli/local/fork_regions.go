@@ -2,6 +2,7 @@ package local
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -11,11 +12,14 @@ import (
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
+// maxOwnRegions is the limit of spec.regions. Without it, the pairs of a node's report would grow with the square of its size.
+const maxOwnRegions = 32
+
 // copyRegions gives the validators of a copy the distances that a node of the original applies. A validator that has no node
 // there gets the region of the reporting one. The result is validated with the manifest.
-func copyRegions(spec *v1alpha1.PosNetworkSpec, node message.Status, peers message.Peers) {
+func copyRegions(spec *v1alpha1.PosNetworkSpec, node message.Status, peers message.Peers) error {
 	if node.Regions == nil || node.Regions.Hash == "" {
-		return
+		return nil
 	}
 
 	regions := map[string]string{manifestName(node.Name): node.Regions.Own}
@@ -30,11 +34,17 @@ func copyRegions(spec *v1alpha1.PosNetworkSpec, node message.Status, peers messa
 		isUsed[spec.Validators[i].Region] = true
 	}
 
+	if limit := len(topology.BuiltInRegions) + maxOwnRegions; len(isUsed) > limit {
+		return fmt.Errorf("the node reports %d regions, but a network has at most %d: fork from another node", len(isUsed), limit)
+	}
+
 	applied := map[[2]string]time.Duration{} // a pair that is missing has no delay
 	for _, r := range peers.RoundTrips {
 		applied[[2]string{r.From, r.To}] = r.Time
 	}
 	spec.Regions = ownRegions(slices.Sorted(maps.Keys(isUsed)), applied)
+
+	return nil
 }
 
 // ownRegions returns the entries of spec.regions for some regions in order. They omit what is built in.

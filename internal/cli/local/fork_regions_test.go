@@ -1,6 +1,7 @@
 package local
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -48,12 +49,51 @@ func TestForkHasTheSameDelays(t *testing.T) {
 		}
 
 		fork := &v1alpha1.PosNetworkSpec{Validators: []v1alpha1.Validator{{Name: "a", Stake: 1}, {Name: "b", Stake: 1}}}
-		copyRegions(fork, node, peers)
+		if err := copyRegions(fork, node, peers); err != nil {
+			t.Fatal(err)
+		}
 
 		copied := topology.Regions(fork)
 		isSame := copied.Nodes["a"] == applied.Nodes["a"] && copied.Delay("a", "b") == applied.Delay("a", "b")
 		if errs := topology.CheckRegions(fork); len(errs) > 0 || !isSame || len(fork.Regions) != entries {
 			t.Errorf("%s: the copy has %+v and %+v, with the errors %v", spec, fork.Validators, fork.Regions, errs)
+		}
+	}
+}
+
+func TestForkRefusesInvalidRegions(t *testing.T) {
+	for name, tt := range map[string]struct {
+		prefix    string // of the names of the regions
+		regions   int
+		roundTrip time.Duration
+		isValid   bool
+	}{
+		"at the limits":         {"r", maxOwnRegions, time.Second, true},
+		"too many regions":      {"r", 1000, 0, false},
+		"a negative round trip": {"r", 2, -time.Millisecond, false},
+		"a long round trip":     {"r", 2, time.Second + 1, false},
+		"a name that is YAML":   {"r\n  image: r", 2, 0, false},
+	} {
+		n := &v1alpha1.PosNetwork{}
+		n.APIVersion, n.Kind, n.Name = v1alpha1.GroupVersion.String(), v1alpha1.Kind, "copy"
+		n.Spec.Builder.When = "true"
+
+		peers := message.Peers{RoundTrips: []message.RoundTrip{{From: "r0", To: "r1", Time: tt.roundTrip}}}
+		for i := range tt.regions {
+			peer := message.Peer{Name: fmt.Sprint("v", i), Region: fmt.Sprint(tt.prefix, i)}
+			peers.Peers = append(peers.Peers, peer)
+			n.Spec.Validators = append(n.Spec.Validators, v1alpha1.Validator{Name: peer.Name, Stake: 1})
+		}
+
+		err := copyRegions(&n.Spec, message.Status{Regions: &message.Regions{Hash: "any"}}, peers)
+		if len(n.Spec.Regions) > len(topology.BuiltInRegions)+maxOwnRegions {
+			t.Fatalf("%s: the copy lists %d regions", name, len(n.Spec.Regions))
+		}
+		if err == nil {
+			_, err = new(forkFlags).encodeManifest(n)
+		}
+		if (err == nil) != tt.isValid {
+			t.Errorf("%s: got %v", name, err)
 		}
 	}
 }
