@@ -139,6 +139,34 @@ func TestLeavingValidatorNeverMakesTheRegionsInvalid(t *testing.T) {
 	}
 }
 
+func TestMisspelledOverrideIsRefused(t *testing.T) {
+	isRefused := func(name string) bool {
+		return len(topology.CheckRegions(&v1alpha1.PosNetworkSpec{Regions: []v1alpha1.Region{{Name: name}}})) > 0
+	}
+
+	for _, name := range topology.BuiltInRegions {
+		for i := range len(name) {
+			before, letter, after := name[:i], name[i:i+1], name[i+1:]
+			typos := []string{before + after, before + "x" + after, before + letter + letter + after}
+			if after != "" {
+				typos = append(typos, before+after[:1]+letter+after[1:])
+			}
+
+			for _, typo := range typos {
+				if !isRefused(typo) {
+					t.Errorf("%s is accepted", typo)
+				}
+			}
+		}
+	}
+
+	for _, name := range append([]string{"us-west", "europe-2", "us-east1", "austria", "south-asia"}, topology.BuiltInRegions...) {
+		if isRefused(name) {
+			t.Errorf("%s is refused", name)
+		}
+	}
+}
+
 func TestInvalidRegions(t *testing.T) {
 	const inLab = "validators: [{name: a, stake: 1, region: europe}, {name: b, stake: 1, region: lab}]\n"
 
