@@ -31,7 +31,8 @@ func TestOnlyFactorsWithoutEffectAreRefused(t *testing.T) {
 
 	const nowhere, withProcesses, everywhere = 0, 1, 2
 	const addsNode = ` | steps.look.apply=[{validators: [{name: cat, stake: 1}]}]`
-	const onTheMoon = " | validators.ann.region=moon | validators.ben.region=europe"
+	const benInEurope = " | validators.ben.region=europe"
+	const onTheMoon, farApart = " | validators.ann.region=moon" + benInEurope, " | validators.ann.region=japan" + benInEurope
 	effects := map[string]int{
 		"builder.when=true,false":                           nowhere,
 		"builder.when=false":                                everywhere,
@@ -68,6 +69,10 @@ func TestOnlyFactorsWithoutEffectAreRefused(t *testing.T) {
 		"steps.look.apply.builder.interval=1s,1000ms":       nowhere,
 
 		"regions=[[{name: moon, roundTrips: {europe: 10ms}}], [{name: moon, roundTrips: {europe: 20ms}}]]" + onTheMoon: everywhere,
+
+		"validators.ann.region=japan,brazil" + benInEurope:      everywhere,
+		"regions.europe.roundTrips.japan=10ms,20ms" + farApart:  everywhere,
+		"regions.europe.roundTrips.brazil=10ms,20ms" + farApart: nowhere,
 	}
 
 	for factors, effect := range effects {
