@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path/filepath"
+	"time"
 
 	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/localnet/admin"
@@ -18,13 +19,41 @@ import (
 // maxRegionBytes keeps a node from widening the table. The names in a manifest are shorter.
 const maxRegionBytes = 32
 
-// withRegion returns the cell of a name. If the network has regions, the cell of the region follows.
-func (r *report) withRegion(name, region string) string {
-	if r.Status.Regions == nil || r.Status.Regions.Hash == "" {
+func (r *report) hasRegions() bool { return r.Status.Regions != nil && r.Status.Regions.Hash != "" }
+
+// nameHeader returns the titles of nameCells.
+func (r *report) nameHeader() string {
+	if !r.hasRegions() {
+		return "VALIDATOR"
+	}
+	return "VALIDATOR\tREGION\tROUND TRIP"
+}
+
+// nameCells returns the cell of a node's name. If the network has regions, its region and its round trip to the
+// reporting node follow.
+func (r *report) nameCells(name, region string) string {
+	if !r.hasRegions() {
 		return name
 	}
 
-	return name + "\t" + cmp.Or(printable.Line(region, maxRegionBytes), "-")
+	roundTrip := "-"
+	if name != r.Status.Name {
+		roundTrip = r.roundTripTo(region).String()
+	}
+
+	return name + "\t" + cmp.Or(printable.Line(region, maxRegionBytes), "-") + "\t" + roundTrip
+}
+
+// roundTripTo returns that between the reporting node and a region. A pair that is not listed has no delay.
+func (r *report) roundTripTo(region string) time.Duration {
+	own := r.ownRegion()
+	for _, pair := range r.RoundTrips {
+		if pair.From == min(own, region) && pair.To == max(own, region) {
+			return pair.Time
+		}
+	}
+
+	return 0
 }
 
 func (r *report) ownRegion() string {
