@@ -62,3 +62,23 @@ func TestCorruptClockFileStopsThePlan(t *testing.T) {
 	}
 	s.must(s.Reset(supervisor.NewChain{}))
 }
+
+func TestRevertRestoresTheTimeOfItsCheckpoint(t *testing.T) {
+	s := supervise(t, hibernated, nil)
+
+	s.save("before")
+	s.must(s.Dir.SetTimeAhead(5 * time.Hour))
+	s.save("after")
+	s.must(s.Dir.SetTimeAhead(9 * time.Hour))
+
+	for _, c := range []struct {
+		checkpoint string
+		want       time.Duration
+	}{{"after", 5 * time.Hour}, {"before", 0}, {"after", 5 * time.Hour}} {
+		s.revert(c.checkpoint)
+
+		if got, err := clockfile.Read(s.Dir.Path()); err != nil || got != c.want {
+			t.Errorf("a revert to %q gives the offset %v, want %v: %v", c.checkpoint, got, c.want, err)
+		}
+	}
+}
