@@ -18,7 +18,8 @@ func TestLatencyByRegion(t *testing.T) {
 		totals.Regions[region] = r
 	}
 
-	p := newPollFixture(t, "load: {rate: 10}\nsteps: [{name: a, for: 4s}, {name: b, for: 4s}, {name: c, stop: [dave]}]")
+	p := newPollFixture(t, `load: {rate: 10}
+steps: [{name: a, for: 4s}, {name: b, for: 4s}, {name: edit, apply: {image: new}, for: 4s}, {name: c, stop: [dave]}]`)
 	for i, region := range []string{"japan", "europe", "japan", "brazil"} {
 		p.Spec.Validators[i].Region = region
 	}
@@ -55,6 +56,13 @@ func TestLatencyByRegion(t *testing.T) {
 	p.begin("b")
 	commit("japan", 1, 7)
 	want("japan 7 1s false 1s false, europe 0 9s true 9s true, brazil 0 0s false 0s false")
+
+	// Transfers before an edit is in effect say nothing about the edited network.
+	p.request("edit")
+	commit("brazil", 7, 4)
+	p.begin("edit")
+	commit("japan", 5, 6)
+	want("japan 6 5s false 5s false, europe 0 9s true 9s true, brazil 0 0s false 0s false")
 
 	// dave commits transfers until it has stopped.
 	p.request("c")
