@@ -1,6 +1,7 @@
 package test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -48,6 +49,25 @@ func TestAllRunsHaveTheSameGenerator(t *testing.T) {
 				expectEqual(t, "the load", run.Test.Spec.Load, want)
 			}
 		})
+	}
+}
+
+// The second test needs no pins. Those of the first one would replace its own generator.
+func TestReplayKeepsTheGeneratorOfEachTest(t *testing.T) {
+	t.Setenv("MSYSTEM", "MINGW64") // on Windows, too, the command is for a POSIX shell
+	writeStudy(t, "", withLoad, "load: {rate: 8, image: own, resources: {limits: {cpu: 5}}}, "+oneStep)
+
+	first := inCluster(t, "--vary", "image=old,new", "--vary", "template.resources.requests.cpu=2,3")
+	if len(first.replays) != 8 {
+		t.Fatalf("%d runs of two tests with four combinations", len(first.replays))
+	}
+
+	for i, replay := range first.replays {
+		want := first.ran[i].Test
+		again := inCluster(t, splitCommand(strings.TrimPrefix(replay, "kubectl posnet test "))...)
+
+		same := slices.IndexFunc(again.ran, func(c ClusterCase) bool { return c.Test.Name == want.Name })
+		expectEqual(t, "the load of "+replay, again.ran[same].Test.Spec.Load, want.Spec.Load)
 	}
 }
 
