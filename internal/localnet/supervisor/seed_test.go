@@ -6,14 +6,11 @@ import (
 	"os"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/localnet/state"
 	"github.com/posnet/posnet/internal/localnet/supervisor"
 	"github.com/posnet/posnet/internal/manifest/topology"
-	"github.com/posnet/posnet/node/genesis"
-	"github.com/posnet/posnet/node/types"
 )
 
 // reopen ends the run, and starts the next one with other flags.
@@ -106,18 +103,18 @@ func TestKeysAreDerivedOnce(t *testing.T) {
 	n.wantSeeded(7, "b")
 }
 
-// A snapshot from the future fixes the time of the genesis, so only the authority can differ.
+// Two chains can begin at the same time, or have that of one snapshot.
 func TestSeededChainsHaveDifferentIDs(t *testing.T) {
 	n := startNetwork(t)
 	n.must(n.reopen(new(uint64(7)), true))
 
-	future := &genesis.Snapshot{Network: types.Hash{1}, Height: 1, Time: types.TimeOf(time.Now().Add(time.Hour))}
-	n.must(n.Reset(supervisor.NewChain{Snapshot: future}))
 	first := n.State()
-	n.must(n.Reset(supervisor.NewChain{Snapshot: future}))
+	n.must(n.Reset(supervisor.NewChain{}))
 
-	if second := n.State(); second.Genesis.Time != first.Genesis.Time || second.ID == first.ID {
-		t.Errorf("the chains have the times %v and %v, and the ids %v and %v", first.Genesis.Time, second.Genesis.Time, first.ID, second.ID)
+	second := *n.State().Genesis
+	second.Time = first.Genesis.Time
+	if second.Network() == first.ID {
+		t.Errorf("at the same time, both chains would have the id %v", first.ID)
 	}
 }
 
