@@ -2,6 +2,7 @@ package evidence
 
 import (
 	"testing"
+	"time"
 
 	"github.com/posnet/posnet/internal/testkits/parttest"
 	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
@@ -18,7 +19,7 @@ func TestConflictingVotesAreStoredAndRelayedOnce(t *testing.T) {
 		}
 		c, err := Open(config)
 		n.Must(err)
-		c.StartHeight()
+		c.StartHeight(time.Time{}, 0)
 
 		forged := n.Vote("dave", types.Prevote, 1, types.Hash{3})
 		forged.Block = types.Hash{4}
