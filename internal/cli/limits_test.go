@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/posnet/posnet/internal/manifest"
 	"github.com/posnet/posnet/internal/testkits/limitstest"
@@ -16,6 +17,7 @@ import (
 	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/blockbuilder"
 	"github.com/posnet/posnet/node/config"
+	"github.com/posnet/posnet/node/config/clockfile"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -97,10 +99,11 @@ var limitChecks = map[string][]limitCheck{
 		elsewhere, // client, test/javascript and test/python
 		elsewhere, // client
 	},
-	"response of a server to `lab check`": {elsewhere, elsewhere},            // internal/cli/lab/dialogue
-	"servers of the [second lab]":         {elsewhere, elsewhere},            // internal/cli/lab and internal/cli/lab/server
-	"[experiment]":                        {elsewhere, elsewhere, elsewhere}, // internal/cli/test
-	"[latency by region]":                 {elsewhere, elsewhere, elsewhere}, // internal/nettest/transfers
+	"response of a server to `lab check`": {elsewhere, elsewhere},                                                             // internal/cli/lab/dialogue
+	"servers of the [second lab]":         {elsewhere, elsewhere},                                                             // internal/cli/lab and internal/cli/lab/server
+	"[experiment]":                        {elsewhere, elsewhere, elsewhere},                                                  // internal/cli/test
+	"[latency by region]":                 {elsewhere, elsewhere, elsewhere},                                                  // internal/nettest/transfers
+	"[`mine --advance`]":                  {equals(int(clockfile.MaxAhead / (365 * 24 * time.Hour))), equals(365), elsewhere}, // internal/control/mining
 	"all files of `call -f`": {
 		refuses("more than %d bytes", requests(func(n int) []string { return []string{"{}", "{}" + strings.Repeat(" ", n-4)} })),
 		refuses("more than %d requests", requests(func(n int) []string { return []string{"{}", strings.Repeat("{}", n-1)} })),

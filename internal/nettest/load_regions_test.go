@@ -12,9 +12,9 @@ import (
 
 func TestLatencyByRegion(t *testing.T) {
 	totals := nettest.LoadTotals{Regions: map[string]nettest.RegionTotals{}}
-	commit := func(region string, seconds time.Duration, count int64) {
+	commit := func(region string, seconds int, count int64) {
 		r := totals.Regions[region]
-		r.Latency.Add(seconds*time.Second, count)
+		r.Latency.Add(time.Duration(seconds)*time.Second, count)
 		totals.Regions[region] = r
 	}
 

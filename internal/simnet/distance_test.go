@@ -45,7 +45,7 @@ func nearQuorum(protocol int) placement {
 
 func randomPlacement(rng *rand.Rand) placement {
 	p := placement{
-		blockInterval: []time.Duration{10, 10, 20, 50, 500}[rng.IntN(5)] * time.Millisecond,
+		blockInterval: time.Duration([]int{10, 10, 20, 50, 500}[rng.IntN(5)]) * time.Millisecond,
 		protocol:      1 + rng.IntN(3), hasShortTurns: rng.IntN(2) == 0,
 	}
 	anywhere := func() string { return topology.BuiltInRegions[rng.IntN(len(topology.BuiltInRegions))] }

@@ -25,7 +25,7 @@ func (n *testNode) expectArrival(t *testing.T, messages int, after time.Duration
 		t.Fatalf("%s has received %d messages in less than %v", n.config.Name, early, after)
 	}
 
-	time.Sleep(1)
+	time.Sleep(time.Nanosecond)
 	synctest.Wait()
 	if got := n.count() - before; got != messages {
 		t.Fatalf("%s has received %d of %d messages after %v", n.config.Name, got, messages, after)

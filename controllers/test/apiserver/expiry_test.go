@@ -27,12 +27,12 @@ func (r *testEnv) createFinishedTest(name string, labels map[string]string) *v1a
 
 	test := &v1alpha1.PosTest{ObjectMeta: r.objectMeta(name)}
 	test.Labels = labels
-	test.Spec = v1alpha1.PosTestSpec{Network: name, Always: "hieght > 1"}
+	test.Spec = v1alpha1.PosTestSpec{Network: name, Always: "altitude > 1"}
 	if err := r.client.Create(r.t.Context(), test); err != nil {
 		r.t.Fatal(err)
 	}
 
-	r.awaitVerdict(name, v1alpha1.VerdictError, "hieght")
+	r.awaitVerdict(name, v1alpha1.VerdictError, "altitude")
 	return test
 }
 

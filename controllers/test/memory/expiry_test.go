@@ -83,7 +83,7 @@ func TestAbandonedRunsEndAndExpire(t *testing.T) {
 		"the test is queued":     func(c *memoryCluster) { c.createRun("earlier", alpha.Name) },
 		"the test is refused": func(c *memoryCluster) {
 			c.remove("run", &v1alpha1.PosTest{})
-			c.createRun("run", alpha.Name, v1alpha1.TestStep{Name: "one", Until: "hieght > 1"})
+			c.createRun("run", alpha.Name, v1alpha1.TestStep{Name: "one", Until: "altitude > 1"})
 		},
 		"the test is a restored copy": func(c *memoryCluster) {
 			c.awaitVerdict("run")

@@ -22,7 +22,7 @@ func regionalRun(latencies ...v1alpha1.TestRegionLatency) Run {
 }
 
 func TestCombinationsWithDifferentRegions(t *testing.T) {
-	ms := func(n time.Duration) metav1.Duration { return metav1.Duration{Duration: n * time.Millisecond} }
+	ms := func(n int) metav1.Duration { return metav1.Duration{Duration: time.Duration(n) * time.Millisecond} }
 	japan := v1alpha1.TestRegionLatency{Region: "japan", Committed: 7, P50: ms(100), P99: ms(200), P99IsLowerBound: true}
 	europe := v1alpha1.TestRegionLatency{Region: "europe", Committed: 8, P50: ms(300), P99: ms(400)}
 	stopped := v1alpha1.TestRegionLatency{Region: "europe"}

@@ -17,11 +17,11 @@ import (
 // network. So if these vary, all runs get the image and the resources of the first combination, through --load, which makes
 // the command that repeats a run exact. The other fields that it inherits cannot vary.
 
-// pinGenerator gives all variants of a test the same load generator.
+// pinGenerator gives all variants of a test the same load generator. On a laptop, that is this program.
 func pinGenerator(variants []variant) error {
 	first := variants[0]
 	load := first.test.Spec.Load
-	if load == nil {
+	if load == nil || first.flags.cluster == nil {
 		return nil
 	}
 

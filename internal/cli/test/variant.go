@@ -1,6 +1,7 @@
 package test
 
 import (
+	"cmp"
 	"context"
 	"reflect"
 
@@ -59,13 +60,7 @@ func (f *testFlags) loadVariants(factors []experiment.Factor) (tests [][]variant
 	}
 
 	for _, variants := range tests {
-		if err := checkEffects(factors, variants); err != nil {
-			return nil, err
-		}
-		if f.cluster == nil {
-			continue
-		}
-		if err := pinGenerator(variants); err != nil {
+		if err := cmp.Or(checkEffects(factors, variants), pinGenerator(variants)); err != nil {
 			return nil, err
 		}
 	}

@@ -12,7 +12,7 @@ import (
 )
 
 func TestReportsHaveTheLatencyByRegion(t *testing.T) {
-	ms := func(n time.Duration) metav1.Duration { return metav1.Duration{Duration: n * time.Millisecond} }
+	ms := func(n int) metav1.Duration { return metav1.Duration{Duration: time.Duration(n) * time.Millisecond} }
 	r := tenSeconds(v1alpha1.TestStep{})
 	r.Test.Status.Steps[0].LatencyByRegion = []v1alpha1.TestRegionLatency{
 		{Region: "japan", Committed: 7, P50: ms(100), P99: ms(500), P99IsLowerBound: true},

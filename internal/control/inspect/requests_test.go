@@ -24,6 +24,10 @@ func TestSweepCoversTheAPI(t *testing.T) {
 		}
 
 		for _, arg := range op.ArgNames() {
+			if arg == "lockstep" { // a user's node never gets such an order, so it need not know the argument
+				continue
+			}
+
 			list := written
 			sends := func(r request) bool {
 				return r.op == op.Name && (r.args[arg] != nil || r.isOrder && arg == "challenge")

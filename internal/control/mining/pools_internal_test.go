@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/testkits/limitstest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -103,4 +104,10 @@ func TestOnlyTheOldestRecordsAreShared(t *testing.T) {
 			t.Errorf("%d records are shared, want the %d of a, of which b has the first", len(shared), maxSharedRecords)
 		}
 	})
+}
+
+func TestManualStatesTheLimitOfAnAdvance(t *testing.T) {
+	if stated := limitstest.Figures(t, "[`mine --advance`]")[2]; stated != maxSharedRecords {
+		t.Errorf("the manual states %d records, but the limit is %d", stated, maxSharedRecords)
+	}
 }

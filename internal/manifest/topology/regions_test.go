@@ -26,7 +26,7 @@ func specWithRegions(t *testing.T, text string) *v1alpha1.PosNetworkSpec {
 
 // The source has both directions, in the order of BuiltInRegions. Rows are senders.
 func TestBuiltInRoundTripsAreThoseOfTheSource(t *testing.T) {
-	published := [][]time.Duration{
+	published := [][]int{
 		{0, 85, 172, 121, 199, 220},
 		{87, 0, 238, 191, 270, 171},
 		{171, 232, 0, 264, 103, 248},
@@ -46,7 +46,7 @@ func TestBuiltInRoundTripsAreThoseOfTheSource(t *testing.T) {
 	regions := topology.Regions(s)
 	for i, from := range s.Validators {
 		for j, to := range s.Validators {
-			want := (published[i][j] + published[j][i]) * time.Millisecond / 4
+			want := time.Duration(published[i][j]+published[j][i]) * time.Millisecond / 4
 			if got := regions.Delay(from.Name, to.Name); got != want {
 				t.Errorf("a message from %s to %s takes %v, want %v", from.Region, to.Region, got, want)
 			}

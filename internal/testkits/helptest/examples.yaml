@@ -42,6 +42,7 @@ sessions:
       - {run: posnet manual lab2, prints: --peers}
       - {run: posnet manual experiments, prints: --vary}
       - {run: posnet manual cluster-experiments, prints: temporary network}
+      - {run: posnet manual test-your-app, prints: --advance}
       - {run: posnet manual own-node, prints: --conformance}
       - {run: posnet manual nodes-by-hand, prints: posnet node --genesis}
 

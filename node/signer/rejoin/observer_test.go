@@ -129,7 +129,7 @@ func TestDistantPeersHaveTimeToReturnOwnVotes(t *testing.T) {
 
 			synctest.Wait()
 			early := f.rechecks - before
-			time.Sleep(1)
+			time.Sleep(time.Nanosecond)
 			synctest.Wait()
 			if early != 0 || f.rechecks != before+1 {
 				t.Errorf("at height %d: %d rechecks, %d of them too early", head, f.rechecks-before, early)
