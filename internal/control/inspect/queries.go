@@ -97,7 +97,7 @@ func (s subject) queries(network *message.Status) []query {
 		list = append(list,
 			query{op: message.OpRecord, args: arguments{"id": s.record}, local: "head", isRequired: true},
 			query{op: message.OpProof, args: arguments{"id": s.record}, local: "certificate", isRequired: true},
-			query{op: message.OpBalance, args: arguments{"account": s.account}, local: "pendingNonce", isOfHead: true},
+			query{op: message.OpBalance, args: arguments{"account": s.account}, local: "pendingNonce queued", isOfHead: true},
 			query{op: message.OpHistory, args: arguments{"account": s.account, "limit": 1}, local: "next", isOfHead: true},
 		)
 	}
@@ -116,7 +116,7 @@ func (s subject) queries(network *message.Status) []query {
 
 // accountQueries returns those for the state of an account.
 func accountQueries(account types.Account, network *message.Status) []query {
-	list := []query{{op: message.OpBalance, args: arguments{"account": account}, local: "pendingNonce", isOfHead: true}}
+	list := []query{{op: message.OpBalance, args: arguments{"account": account}, local: "pendingNonce queued", isOfHead: true}}
 	if network.Params.Staking.Enabled() {
 		list = append(list, query{op: message.OpDelegations, args: arguments{"account": account}, isOfHead: true})
 	}

@@ -282,6 +282,7 @@ func TestContradictions(t *testing.T) {
 		"a later balance":     {message.OpBalance, object{"head": 20, "nonce": 1}, object{"head": 21, "nonce": 2}, ""},
 		"an invalid height":   {message.OpBalance, object{"nonce": 1}, object{"head": "new", "nonce": 2}, ""},
 		"a local field":       {message.OpBalance, object{"pendingNonce": 1}, object{"pendingNonce": 2}, ""},
+		"queued records":      {message.OpBalance, object{"queued": 1}, object{"queued": 2}, ""},
 		"another history":     {message.OpHistory, history(19, true, 1), history(19, true, 2), "height 19: x is 2"},
 		"an index that lags":  {message.OpHistory, history(19, true, 1), history(18, true, 2), ""},
 		"a partial index":     {message.OpHistory, history(19, true, 1), history(19, false, 2), ""},

@@ -33,7 +33,7 @@ var localFields = map[message.Op]string{
 	message.OpBlocks:              "blocks.name blocks.certificate.round blocks.certificate.signatures",
 	message.OpPeers:               "peers.*",
 	message.OpValidators:          "validators.online validators.height validators.voteHeight",
-	message.OpBalance:             "pendingNonce",
+	message.OpBalance:             "pendingNonce queued",
 	message.OpWinners:             "winners.validator winners.commitTime winners.commitRound",
 	message.OpDraw:                "winner participants.name order.name",
 	message.OpFairness:            "participants.name",
