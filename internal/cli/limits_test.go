@@ -99,11 +99,11 @@ var limitChecks = map[string][]limitCheck{
 		elsewhere, // client, test/javascript and test/python
 		elsewhere, // client
 	},
-	"response of a server to `lab check`": {elsewhere, elsewhere},                                                             // internal/cli/lab/dialogue
-	"servers of the [second lab]":         {elsewhere, elsewhere},                                                             // internal/cli/lab and internal/cli/lab/server
-	"[experiment]":                        {elsewhere, elsewhere, elsewhere},                                                  // internal/cli/test
-	"[latency by region]":                 {elsewhere, elsewhere, elsewhere},                                                  // internal/nettest/transfers
-	"[`mine --advance`]":                  {equals(int(clockfile.MaxAhead / (365 * 24 * time.Hour))), equals(365), elsewhere}, // internal/control/mining
+	"response of a server to `lab check`": {elsewhere, elsewhere},                       // internal/cli/lab/dialogue
+	"servers of the [second lab]":         {elsewhere, elsewhere},                       // internal/cli/lab and internal/cli/lab/server
+	"[experiment]":                        {elsewhere, elsewhere, elsewhere},            // internal/cli/test
+	"[latency by region]":                 {elsewhere, elsewhere, elsewhere},            // internal/nettest/transfers
+	"[`mine --advance`]":                  {equals(yearsAhead), equals(365), elsewhere}, // internal/control/mining
 	"all files of `call -f`": {
 		refuses("more than %d bytes", requests(func(n int) []string { return []string{"{}", "{}" + strings.Repeat(" ", n-4)} })),
 		refuses("more than %d requests", requests(func(n int) []string { return []string{"{}", strings.Repeat("{}", n-1)} })),
@@ -114,6 +114,8 @@ var limitChecks = map[string][]limitCheck{
 	"connections to":  {elsewhere, elsewhere},                             // node/rpc
 	"[line console]":  {elsewhere, elsewhere, elsewhere},                  // node/console
 }
+
+const yearsAhead = int(clockfile.MaxAhead / (365 * 24 * time.Hour))
 
 // elsewhere takes the place of a limit that is private to another package. That package checks the figure with limitstest.
 var elsewhere limitCheck

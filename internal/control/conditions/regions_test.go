@@ -23,6 +23,10 @@ func withRegions() conditions.Observation {
 
 func TestConditionsOfRegions(t *testing.T) {
 	isOldProgram := func(o *conditions.Observation) { o.Nodes[2].Status.Regions = nil }
+	isOldProgramInRollout := func(o *conditions.Observation) {
+		isOldProgram(o)
+		o.Progress = "restarting"
+	}
 
 	for name, tt := range map[string]struct {
 		change func(*conditions.Observation)
@@ -33,7 +37,7 @@ func TestConditionsOfRegions(t *testing.T) {
 		"one has none yet":           {func(o *conditions.Observation) { o.Nodes[2].Status.Regions.Hash = "" }, "Reconciling Progressing"},
 		"they were just removed":     {func(o *conditions.Observation) { o.Regions = &config.Regions{} }, "Reconciling Progressing"},
 		"one ignores them":           {isOldProgram, "RegionsIgnored Stalled"},
-		"a rollout may replace it":   {func(o *conditions.Observation) { isOldProgram(o); o.Progress = "restarting" }, "RegionsIgnored Progressing"},
+		"a rollout may replace it":   {isOldProgramInRollout, "RegionsIgnored Progressing"},
 		"one does not respond":       {func(o *conditions.Observation) { o.Nodes[2].Status = nil }, "ValidatorsOffline Degraded"},
 		"the right ones are unknown": {func(o *conditions.Observation) { isOldProgram(o); o.Regions = nil }, "AllReady"},
 		"old programs without regions": {func(o *conditions.Observation) {
