@@ -89,6 +89,54 @@
     - "[record for record in records_of(self.chain) if key(record) not in confirmed]"
     - "[]"
 
+# Rule 1: a new record reaches all servers. The first loop never ends, so nobody asks server 2.
+- name: only the first peer is asked
+  base: polling.py
+  fails: pools
+  patch:
+    - |
+      await asyncio.gather(server.build(), *(server.pull(url) for url in others))
+    - |
+      builder = asyncio.create_task(server.build())
+              for url in others:
+                  await server.pull(url)
+
+# Rule 2: all five fields are the same on each server. Python's hash() of a string differs between processes.
+- name: each server computes its own prev_hash
+  base: leader.py
+  fails: blocks
+  patch:
+    - 'hashlib.sha256(json.dumps(value, sort_keys=True).encode()).hexdigest()'
+    - 'format(hash(json.dumps(value, sort_keys=True)) % 2**64, "016x")'
+    - 'self.blocks, self.pool = state["blocks"], state["pool"]'
+    - 'self.blocks, self.pool = [make_block(block["items"]) for block in state["blocks"]], state["pool"]'
+
+# Rule 4: lose no other record. A record that the peer has not heard of yet is overwritten.
+- name: a peer's pool replaces the own pool
+  base: solution2.py
+  fails: once
+  patch:
+    - 'self.add(abandoned + args["pool"])'
+    - |-
+      self.pool = []
+              self.add(abandoned + args["pool"])
+
+# Rule 5: no token is spent twice. Each new block credits the earlier ones again, so spent tokens come back.
+- name: balances are not reset before a chain is replayed
+  base: gossip.py
+  fails: spend
+  patch:
+    - "        self.seen |= confirmed\n        self.balances = Counter()\n"
+    - "        self.seen |= confirmed\n"
+
+# The rule after rule 7: a server that refuses a merge with 503 must not keep those records.
+- name: a refused merge is still forwarded later
+  base: leader.py
+  fails: partition
+  patch:
+    - "        task.cancel()\n"
+    - ""
+
 # These were written with the check in mind.
 - name: a rival chain is never adopted
   base: gossip.py
@@ -131,3 +179,93 @@
   patch:
     - "        task.cancel()\n        return reply(503)"
     - "        task.cancel()\n        return reply(202)"
+
+# Rule 1: t is part of a record's identity. Without it, a second equal payment is lost.
+- name: equal payments count as one record
+  base: gossip.py
+  fails: once
+  patch:
+    - 'record["amount"], record["t"]'
+    - 'record["amount"]'
+
+- name: the leader counts equal payments as one record
+  base: leader.py
+  fails: once
+  patch:
+    - 'record["amount"], record["t"]'
+    - 'record["amount"]'
+
+# Rules 4 and 6: the peers' longer chain replaces what the leader has accepted since its restart.
+- name: a restarted leader builds before it has the chain
+  base: leader.py
+  fails: return
+  patch:
+    - |2
+              try:
+                  await asyncio.wait_for(self.recovered.wait(), 3)
+              except asyncio.TimeoutError:
+                  return reply(503)
+
+              self.add(records)
+    - |2
+              self.add(records)
+    - 'max(states, key='
+    - 'max([*states, self.state()], key='
+
+# Rule 4: the followers copy the empty pool, so the waiting records vanish.
+- name: a restarted leader fetches the chain but not the pool
+  base: leader.py
+  fails: return
+  patch:
+    - 'self.blocks, self.pool = newest["blocks"], newest["pool"]'
+    - 'self.blocks = newest["blocks"]'
+
+# Rule 7: a handshake can fail with any exception, such as InvalidMessage. The server runs on without that peer.
+- name: a failed handshake ends reconnecting
+  base: gossip.py
+  fails: return
+  patch:
+    - 'except Exception as error:'
+    - 'except (OSError, ConnectionClosed) as error:'
+    - '*map(node.follow, peers))'
+    - '*map(node.follow, peers), return_exceptions=True)'
+
+- name: a failed handshake ends following the leader
+  base: leader.py
+  fails: return
+  patch:
+    - |2
+                  with suppress(Exception):
+                      async with connect(self.peers[0], **LINK) as socket:
+    - |2
+                  with suppress(OSError, ConnectionClosed):
+                      async with connect(self.peers[0], **LINK) as socket:
+    - 'await (server.recover() if server.leads else server.follow())'
+    - 'task = asyncio.create_task(server.recover() if server.leads else server.follow())'
+
+# Rules 2 and 3: the chain has each record once. This server relays no records, because their echoes would reveal the
+# mistake without any delay.
+- name: a late record is compared only with the pool
+  base: gossip.py
+  fails: once
+  patch:
+    - 'if key(record) in self.seen:'
+    - 'if key(record) in map(key, self.pool):'
+    - "        self.announce(\"record\", record=record)\n"
+    - ""
+    - |2
+                  self.add_record({**record, "t": self.stamp(), "prev_hash": None}, len(self.chain))
+    - |2
+                  self.add_record({**record, "t": self.stamp(), "prev_hash": None}, len(self.chain))
+                  self.announce("record", record=self.pool[-1])
+
+# Clients expect one response for each request, and must not get the messages for peers.
+- name: clients get the news for peers
+  base: gossip.py
+  fails: pools
+  patch:
+    - |2
+              with suppress(ConnectionClosed):
+    - |2
+              self.followers.add(socket)
+              with suppress(ConnectionClosed):
