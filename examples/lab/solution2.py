@@ -33,6 +33,7 @@ class Ledger:
     def __init__(self) -> None:
         self.pool: list[Json] = []
         self.chain: list[Json] = []
+        self.last_time = 0.0
 
     def get_pool(self, args: Json) -> Json:
         return {"status": 200, "error": "OK", "response": {"pool": self.pool}}
@@ -45,12 +46,17 @@ class Ledger:
         if "pool" not in args:
             return failure(500, 'Operation "merge" requires the following "args": "pool"')
 
-        records = [new_record(fields) for fields in args["pool"]]
+        records = [new_record(fields, self.next_time()) for fields in args["pool"]]
         if not all(can_pay(record, items_of(self.chain)) for record in records):
             return failure(400, "a sender cannot pay its record")
 
         self.add(records)
         return {"status": 202, "error": "Accepted"}
+
+    def next_time(self) -> float:
+        """Never returns a time twice, even with a coarse clock. Two equal payments would then be one record."""
+        self.last_time = max(time.time(), self.last_time + 1e-6)
+        return self.last_time
 
     def sync(self, args: Json) -> Json:
         """Takes the chain of a peer if that is better, and the records that wait in its pool."""
@@ -92,12 +98,12 @@ class Ledger:
         self.pool = []
 
 
-def new_record(fields: Json) -> Json:
+def new_record(fields: Json, arrival: float) -> Json:
     amount = fields["amount"]
     if type(amount) is not int or amount <= 0:
         raise ValueError(f"amount is {amount!r}: it must be a positive integer")
 
-    return {"sender": fields["sender"], "receiver": fields["receiver"], "amount": amount, "t": time.time()}
+    return {"sender": fields["sender"], "receiver": fields["receiver"], "amount": amount, "t": arrival}
 
 
 def identity(record: Json) -> tuple[str, str, int, float]:
