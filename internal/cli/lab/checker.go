@@ -66,7 +66,7 @@ type checker struct {
 }
 
 func (c *checker) newResult(o outcome) result {
-	r := result{Server: c.describeServers(), Seed: c.options.Seed, outcome: o}
+	r := result{Server: c.describeServers().String(), Seed: c.options.Seed, outcome: o}
 	if c.options.Span > 0 {
 		r.Span = c.options.Span.String()
 	}
@@ -85,28 +85,38 @@ func (c *checker) check(ctx context.Context, dir, label string) (outcome, *testr
 	}
 
 	start := time.Now()
-	name, play := "lab", c.run
+	name, play := phrase.Of("lab"), c.run
 	switch {
 	case c.isSecondLab:
-		name, play = "second lab", c.runServers
+		name, play = phrase.Of("second lab"), c.runServers
 	case options.Span > 0:
-		name = fmt.Sprintf("lab homework with a span of %v", options.Span)
+		name = phrase.Of("lab homework with a span of %v", options.Span)
 	}
 
 	checked, command := play(ctx, dir, options)
-	run := testreport.FromRequirements(name, start, checked.Requirements)
-	run.Server = c.describeServers()
+	run := testreport.FromRequirements(name.In(options.Language), start, checked.Requirements, options.Language)
+	run.Server = c.describeServers().In(options.Language)
 	run.Seed = fmt.Sprint(options.Seed)
 	run.Note = strings.Join(checked.Notes, "; ")
 	run.Command = command
 	if isPartial := c.isSecondLab && len(c.command) == 0; !isPartial {
-		run.Points = c.guide.Describe(c.guide.Mark(checked.Requirements)) + " points"
+		c.addPoints(run)
 	}
 
 	return outcome{
 		Verdict: run.Test.Status.Verdict, Message: run.Message(),
 		Notes: checked.Notes, IsNode: checked.IsNode, Requirements: checked.Requirements,
 	}, run
+}
+
+func (c *checker) addPoints(run *testreport.Run) {
+	run.Points = phrase.Of("%s points", c.guide.Describe(c.guide.Mark(run.Requirements))).In(run.Language)
+
+	for i, r := range run.Requirements {
+		if share, hasShare := c.guide.DescribeShare(r, run.Requirements); hasShare {
+			run.Requirements[i].Points = share
+		}
+	}
 }
 
 func (c *checker) run(ctx context.Context, dir string, options requirements.Options) (requirements.Outcome, *testreport.Command) {

@@ -91,7 +91,7 @@ the check could not finish. The extra does not count.`,
 		"time to wait for a connection, a response or a late block; a COMMAND gets at least "+minStartTimeout.String()+" to start")
 	flags.IntVar(&f.servers, "servers", 1, "number of servers that COMMAND is started as: 1, or 3 for the second lab")
 	flags.Uint64Var(&f.seed, "seed", 1, "seed of the amounts and the order of the records")
-	flags.StringVar(&f.language, "lang", string(phrase.English), "language of requirements, problems and hints: en or zh")
+	flags.StringVar(&f.language, "lang", string(phrase.English), "language of the results and the report: en or zh")
 	flags.StringArrayVar(&f.each, "each", nil, "run the command in each directory that matches this `pattern`; can be repeated")
 	flags.StringVar(&f.csv, "csv", "", "with --each, write the points to this `file`, and the reports to a directory next to it")
 	flags.StringVar(&f.junit, "junit", "", "write a JUnit report to this file")

@@ -2,7 +2,6 @@ package lab
 
 import (
 	"context"
-	"fmt"
 	"net/url"
 	"strings"
 	"time"
@@ -67,16 +66,16 @@ func parseURLs(addresses []string) (urls []*url.URL, err error) {
 }
 
 // describeServers returns the URLs, or the number of servers if the check chooses their ports.
-func (c *checker) describeServers() string {
+func (c *checker) describeServers() phrase.Text {
 	if len(c.urls) == 0 {
-		return fmt.Sprintf("%d servers", agreement.Servers)
+		return phrase.Of("%d servers", agreement.Servers)
 	}
 
 	var texts []string
 	for _, u := range c.urls {
 		texts = append(texts, nodeurl.Redact(u.String()))
 	}
-	return strings.Join(texts, " ")
+	return phrase.Verbatim(strings.Join(texts, " "))
 }
 
 // runServers checks the servers at the URLs, or else starts them.

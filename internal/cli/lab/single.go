@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/lab/dialogue"
+	"github.com/posnet/posnet/internal/cli/lab/phrase"
 	"github.com/posnet/posnet/internal/cli/testreport"
 	"github.com/posnet/posnet/internal/cli/usage"
 )
@@ -25,24 +26,28 @@ const (
 func (f *checkFlags) checkOne(cmd *cobra.Command, c *checker, files testreport.Files) error {
 	o, run := c.check(cmd.Context(), "", "")
 
-	lines := describeRequirements(o.Requirements)
+	l := run.Language
+	lines := describeRequirements(o.Requirements, l)
 	hasOwnOutput := c.isSecondLab // each of its mistakes has that of its servers
 	if run.Command != nil && o.Verdict != v1alpha1.VerdictPassed && !hasOwnOutput {
-		lines = append(lines, describeOutput(run.Command.Output)...)
+		lines = append(lines, describeOutput(run.Command.Output, l)...)
 	}
 
 	lines = append(lines, "")
 	for _, note := range o.Notes {
-		lines = append(lines, "note: "+note)
+		lines = append(lines, phrase.Of("note: %s", note).In(l))
 	}
-	lines = append(lines, fmt.Sprintf("%s: %s", o.Verdict, o.Message))
+	if run.Points != "" {
+		lines = append(lines, run.Points)
+	}
+	lines = append(lines, fmt.Sprintf("%s: %s", testreport.Label(string(o.Verdict), l), o.Message))
 
 	printErr := f.output.Print(cmd, c.newResult(o), strings.Join(lines, "\n"))
 	return exit(o.Verdict, errors.Join(printErr, files.Write([]*testreport.Run{run})))
 }
 
 // describeRequirements states an obstacle, such as a taken port, once below the list, because it can affect all rows.
-func describeRequirements(requirements []testreport.Requirement) (lines []string) {
+func describeRequirements(requirements []testreport.Requirement, l phrase.Language) (lines []string) {
 	var obstacles []string
 
 	for _, r := range requirements {
@@ -53,23 +58,23 @@ func describeRequirements(requirements []testreport.Requirement) (lines []string
 		case r.IsInconclusive() && !slices.Contains(obstacles, r.Reason):
 			obstacles = append(obstacles, r.Reason)
 		}
-		lines = append(lines, fmt.Sprintf("%-11s  %-9s  %s", r.Result, r.Name, text))
+		lines = append(lines, fmt.Sprintf("%-11s  %-9s  %s", testreport.Label(string(r.Result), l), r.Name, text))
 
 		if r.Result == testreport.NotMet {
 			for _, line := range r.Transcript() {
 				lines = append(lines, "    "+dialogue.Excerpt(line, maxLineBytes))
 			}
-			lines = append(lines, "    problem: "+r.Reason, "    hint: "+r.Hint)
+			lines = append(lines, "    "+phrase.Of("problem: %s", r.Reason).In(l), "    "+phrase.Of("hint: %s", r.Hint).In(l))
 		}
 	}
 
 	for _, reason := range obstacles {
-		lines = append(lines, "", "could not check: "+reason)
+		lines = append(lines, "", phrase.Of("could not check: %s", reason).In(l))
 	}
 	return lines
 }
 
-func describeOutput(output string) []string {
+func describeOutput(output string, l phrase.Language) []string {
 	if output == "" {
 		return nil
 	}
@@ -79,7 +84,7 @@ func describeOutput(output string) []string {
 	for i, line := range lines {
 		lines[i] = "    " + dialogue.Excerpt(line, maxLineBytes)
 	}
-	return append([]string{"", "The server's output ends with:"}, lines...)
+	return append([]string{"", phrase.Of("The server's output ends with:").In(l)}, lines...)
 }
 
 // exit returns the error for the exit code. err is that of writing the results.

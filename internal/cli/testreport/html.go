@@ -2,6 +2,7 @@ package testreport
 
 import (
 	"bytes"
+	"cmp"
 	_ "embed"
 	"fmt"
 	"html/template"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/cli/lab/phrase"
 	"github.com/posnet/posnet/internal/manifest/document"
 )
 
@@ -35,8 +37,10 @@ const (
 
 // HTML returns a page that needs no other file and no script. It reads the logs of the runs.
 func HTML(runs []*Run) ([]byte, error) {
-	p := page{Style: template.CSS(pageStyle), Divisor: 1}
+	p := page{Style: template.CSS(pageStyle), Divisor: 1, Language: phrase.English}
 	for _, r := range runs {
+		p.Language = cmp.Or(r.Language, p.Language)
+
 		s := &r.Test.Status
 		v := runView{Run: r, Status: s, Violation: FirstViolation(s)}
 		if r.Experiment != nil {
@@ -57,7 +61,8 @@ func HTML(runs []*Run) ([]byte, error) {
 		"duration": formatDuration, "heights": describeHeights, "load": describeLoad, "withPool": withPool,
 		"join": strings.Join, "fitSpec": limit(maxSpecBytes), "fitText": limit(maxTextBytes),
 		"fitLine": limit(2 * maxLineBytes), "svg": inlineSVG, "failedRounds": describeFailedRounds, "measures": newMeasureTable,
-		"regions": newRegionChart,
+		"regions": newRegionChart, "markNames": markNames,
+		"say": func(english any) string { return Label(fmt.Sprint(english), p.Language) },
 	}).Parse(pageTemplate)
 	if err != nil {
 		return nil, err
@@ -78,11 +83,13 @@ type page struct {
 	Runs    []runView
 	Moments int // the most of a run
 	Divisor int // of the limits of texts
+
+	Language phrase.Language
 }
 
 func (p page) Title() string {
 	if len(p.Runs) == 1 {
-		return fmt.Sprintf("%s: %s", p.Runs[0].Status.Verdict, p.Runs[0].Test.Name)
+		return fmt.Sprintf("%s: %s", Label(string(p.Runs[0].Status.Verdict), p.Language), p.Runs[0].Test.Name)
 	}
 
 	passed := 0
@@ -91,7 +98,7 @@ func (p page) Title() string {
 			passed++
 		}
 	}
-	return fmt.Sprintf("%d of %d tests passed", passed, len(p.Runs))
+	return phrase.Of("%d of %d tests passed", passed, len(p.Runs)).In(p.Language)
 }
 
 type runView struct {

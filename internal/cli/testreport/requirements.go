@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/cli/lab/phrase"
 	"github.com/posnet/posnet/internal/nettest"
 )
 
@@ -31,10 +32,13 @@ type Requirement struct {
 	Reason      string     `json:"reason,omitempty"` // why it is not met, or not checked
 	Hint        string     `json:"hint,omitempty"`
 	Exchanges   []Exchange `json:"exchanges,omitempty"`
+	Points      string     `json:"-"` // for the page, such as "0/15"
 
 	// If several servers have not met it, Story tells what the check has done, and Servers what each then returned.
 	Story   []string `json:"story,omitempty"`
 	Servers []Server `json:"servers,omitempty"`
+	// Offending has the names of the records that the reason is about.
+	Offending []string `json:"offending,omitempty"`
 
 	// BlockedBy is the requirement whose mistake keeps this one from being checked. If it is empty for the result
 	// NotChecked, the server is not to blame.
@@ -76,7 +80,7 @@ func (r Requirement) Transcript() []string {
 }
 
 // FromRequirements returns a run that ends now. It has passed if all requirements except the extras are met.
-func FromRequirements(name string, start time.Time, requirements []Requirement) *Run {
+func FromRequirements(name string, start time.Time, requirements []Requirement, l phrase.Language) *Run {
 	count := map[Result]int{}
 	total := 0
 	for _, r := range requirements {
@@ -86,11 +90,12 @@ func FromRequirements(name string, start time.Time, requirements []Requirement) 
 		}
 	}
 
-	message := fmt.Sprintf("%d of %d requirements met", count[Met], total)
-	for _, result := range []Result{NotMet, NotChecked} {
-		if count[result] > 0 {
-			message += fmt.Sprintf(", %d %s", count[result], result)
-		}
+	message := phrase.Of("%d of %d requirements met", count[Met], total)
+	if count[NotMet] > 0 {
+		message = phrase.Of("%v, %d not met", message, count[NotMet])
+	}
+	if count[NotChecked] > 0 {
+		message = phrase.Of("%v, %d not checked", message, count[NotChecked])
 	}
 
 	verdict := v1alpha1.VerdictPassed
@@ -101,10 +106,10 @@ func FromRequirements(name string, start time.Time, requirements []Requirement) 
 		verdict = v1alpha1.VerdictError
 	}
 
-	r := &Run{Test: &v1alpha1.PosTest{}, Requirements: requirements}
+	r := &Run{Test: &v1alpha1.PosTest{}, Requirements: requirements, Language: l}
 	r.Test.Name = name
 	r.Test.Status.StartTime = &metav1.MicroTime{Time: start}
-	nettest.Restore(&r.Test.Status, time.Now(), verdict, message)
+	nettest.Restore(&r.Test.Status, time.Now(), verdict, message.In(l))
 
 	return r
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/experiment"
+	"github.com/posnet/posnet/internal/cli/lab/phrase"
 	"github.com/posnet/posnet/internal/nettest"
 )
 
@@ -54,6 +55,7 @@ type Run struct {
 	Server       string
 	Points       string // such as "55.0/65 points"
 	Requirements []Requirement
+	Language     phrase.Language // of all its texts
 }
 
 // Unstarted returns a run that stands for the tests when none is known, for example because a file is invalid.

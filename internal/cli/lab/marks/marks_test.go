@@ -190,3 +190,21 @@ func TestEarlierSheetsStay(t *testing.T) {
 		}
 	}
 }
+
+func TestShareOfARequirement(t *testing.T) {
+	results := []testreport.Requirement{
+		{Name: "build", Result: testreport.Met},
+		{Name: "wait", Result: testreport.NotMet},
+		{Name: "trigger", Result: testreport.NotChecked, BlockedBy: "wait"},
+		{Name: "pay", Result: testreport.NotChecked},
+	}
+
+	for i, tt := range []struct{ assignment, homework string }{{"2.5/2.5", "0/5"}, {"0/2.5", "0/5"}, {"0/2.5", "0/5"}, {"?/5", ""}} {
+		assignment, _ := Assignment.DescribeShare(results[i], results)
+		homework, hasShare := Homework.DescribeShare(results[i], results)
+
+		if assignment != tt.assignment || homework != tt.homework || hasShare != (homework != "") {
+			t.Errorf("%s: got %q and %q, want %+v", results[i].Name, assignment, homework, tt)
+		}
+	}
+}

@@ -81,6 +81,26 @@ func (g Guide) Describe(points Points) string {
 	return fmt.Sprintf("?/%v", most)
 }
 
+// DescribeShare returns what one requirement has earned of its share, such as 0/15. Not each requirement has a share.
+func (g Guide) DescribeShare(r testreport.Requirement, results []testreport.Requirement) (text string, hasShare bool) {
+	i := slices.IndexFunc(g, func(p Part) bool { return slices.Contains(p.requirements, r.Name) })
+	if i < 0 {
+		return "", false
+	}
+
+	part := g[i]
+	share := part.Points / float64(len(part.requirements))
+	if !part.needsAll {
+		part = Part{Points: share, requirements: []string{r.Name}}
+	}
+
+	earned, isDecided := part.mark(results)
+	if !isDecided {
+		return fmt.Sprintf("?/%v", round(share)), true
+	}
+	return fmt.Sprintf("%v/%v", round(earned/float64(len(part.requirements))), round(share)), true
+}
+
 func (p Part) mark(results []testreport.Requirement) (points float64, isDecided bool) {
 	met, inconclusive := 0, 0
 	for _, r := range results {

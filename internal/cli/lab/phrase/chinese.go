@@ -3,7 +3,7 @@ package phrase
 import "slices"
 
 // chinese has the translation of each format.
-var chinese = byEnglish(slices.Concat(firstLab, secondLab))
+var chinese = byEnglish(slices.Concat(firstLab, secondLab, report))
 
 // firstLab has the terms of docs/lab.zh-CN.md.
 var firstLab = [][2]string{

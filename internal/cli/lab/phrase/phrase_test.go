@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/types"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -14,12 +15,13 @@ import (
 	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
 )
 
-// usedFormats returns the first arguments of all calls of Of in the packages of the lab.
+// usedFormats returns the first arguments of all calls of Of in the packages of the lab and its report.
 func usedFormats(t *testing.T) (formats []string) {
 	inner, _ := filepath.Glob("../*/*.go")
 	outer, _ := filepath.Glob("../*.go")
+	pages, _ := filepath.Glob("../../testreport/*.go")
 
-	for _, path := range append(inner, outer...) {
+	for _, path := range slices.Concat(inner, outer, pages) {
 		file, err := parser.ParseFile(token.NewFileSet(), path, nil, 0)
 		if err != nil {
 			t.Fatal(err)
@@ -27,7 +29,7 @@ func usedFormats(t *testing.T) (formats []string) {
 
 		for node := range ast.Preorder(file) {
 			if call, ok := node.(*ast.CallExpr); ok && !strings.HasSuffix(path, "_test.go") {
-				if function, ok := call.Fun.(*ast.SelectorExpr); ok && function.Sel.Name == "Of" {
+				if function, ok := call.Fun.(*ast.SelectorExpr); ok && types.ExprString(function) == "phrase.Of" {
 					formats = append(formats, literal(call.Args[0]))
 				}
 			}
