@@ -4,11 +4,13 @@ import (
 	"encoding/json"
 	"flag"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"runtime"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"sigs.k8s.io/yaml"
@@ -39,6 +41,11 @@ func (r secondResult) with(result testreport.Result) (names []string) {
 		}
 	}
 	return names
+}
+
+// findings has the requirements that are not met, and "note" for each note.
+func (r secondResult) findings() []string {
+	return append(r.with(testreport.NotMet), slices.Repeat([]string{"note"}, len(r.Notes))...)
 }
 
 func parseResult(t *testing.T, out, errs string) (r secondResult) {
@@ -74,7 +81,7 @@ func checkServers(t *testing.T, base string, p patch, seed int) (secondResult, s
 
 	out, errs, _ := posnetIn(t, dir, "lab", "check", "--servers=3", fmt.Sprint("--seed=", seed), "-o=json", "--", python(t), "server.py")
 	r := parseResult(t, out, errs)
-	t.Logf("%s: %s, not met: %v", t.Name(), r.Verdict, r.with(testreport.NotMet))
+	t.Logf("%s: %s, findings: %v, met: %v", t.Name(), r.Verdict, r.findings(), r.with(testreport.Met))
 
 	return r, out
 }
@@ -100,7 +107,7 @@ func TestRightServers(t *testing.T) {
 			t.Parallel()
 
 			forEachSeed(t, func(t *testing.T, seed int) {
-				if r, out := checkServers(t, base, nil, seed); len(r.with(testreport.Met)) != 7 {
+				if r, out := checkServers(t, base, nil, seed); len(r.with(testreport.Met)) != 7 || len(r.Notes) > 0 {
 					t.Errorf("not all requirements are met:\n%s", out)
 				}
 			})
@@ -108,7 +115,7 @@ func TestRightServers(t *testing.T) {
 	}
 }
 
-// A race can hide a mistake, or show it in another requirement. That may happen in one of twenty runs.
+// A race can hide a mistake, or change its mark. That may happen in one of twenty runs.
 func TestWrongServers(t *testing.T) {
 	suitetest.FullOnly(t, slowReason)
 	t.Parallel()
@@ -123,21 +130,26 @@ func TestWrongServers(t *testing.T) {
 		t.Run(m.Name, func(t *testing.T) {
 			t.Parallel()
 
-			misses := make(chan int, *runs)
+			var mu sync.Mutex
+			runsByMark := map[string]int{} // of the runs that have found the mistake
 			forEachSeed(t, func(t *testing.T, seed int) {
 				r, out := checkServers(t, m.Base, m.Patch, seed)
 
-				switch unmet := r.with(testreport.NotMet); {
-				case slices.Equal(unmet, []string{m.Fails}):
-				case len(unmet) <= 1:
-					misses <- seed
+				switch findings := r.findings(); {
+				case slices.Equal(findings, []string{m.Fails}):
+					mu.Lock()
+					defer mu.Unlock()
+					runsByMark[fmt.Sprint(r.with(testreport.Met))]++
+				case len(findings) <= 1:
+					t.Logf("this run has missed the mistake:\n%s", out)
 				default:
-					t.Errorf("one mistake has failed %q:\n%s", unmet, out)
+					t.Errorf("one mistake has failed %q:\n%s", findings, out)
 				}
 			})
 
-			if len(misses) > *runs/20 {
-				t.Errorf("%d of %d runs have not found the mistake", len(misses), *runs)
+			most := slices.Max(append(slices.Collect(maps.Values(runsByMark)), 0))
+			if others := *runs - most; others > *runs/20 {
+				t.Errorf("%d of %d runs have missed the mistake, or have another mark: %v", others, *runs, runsByMark)
 			}
 		})
 	}

@@ -4,7 +4,8 @@
 // servers until they show what a requirement demands, and have stopped changing. It reports a difference only after
 // that has lasted longer than a right server can need.
 //
-// After a mistake, the check restarts all servers, so that each requirement is judged by itself.
+// A requirement has one or more steps, and ends at its first mistake. The check then restarts all servers, so that each requirement
+// is judged by itself.
 package agreement
 
 import (
@@ -34,6 +35,8 @@ type Control interface {
 
 	AwaitLinks(context.Context)
 	Hold() (release func())
+	// BreakHandshakes closes all connections, and lets the next handshake of each link fail.
+	BreakHandshakes() (stop func())
 	Cut() (heal func())
 }
 
@@ -95,14 +98,29 @@ func Check(ctx context.Context, o Options) (outcome requirements.Outcome) {
 			result.Reason = explain(obstacle, o.Language)
 		}
 		outcome.Requirements = append(outcome.Requirements, result)
+		s.chargeDuplicate(outcome.Requirements)
 	}
 
-	if o.Control == nil {
-		leftOut := phrase.Of("with URLs, the check cannot force races, and leaves out return and partition: " +
-			"for a mark, let it start the servers with --servers 3")
-		outcome.Notes = []string{leftOut.In(o.Language)}
+	for _, note := range s.notes() {
+		outcome.Notes = append(outcome.Notes, note.In(o.Language))
 	}
 	return outcome
+}
+
+// notes returns what the marks do not show.
+func (s *session) notes() (notes []phrase.Text) {
+	if s.options.Control == nil {
+		notes = append(notes, phrase.Of("with URLs, the check cannot force races, and leaves out return and partition: "+
+			"for a mark, let it start the servers with --servers 3"))
+	}
+
+	for server, client := range s.clients {
+		if message := client.Unsolicited(); message != "" {
+			return append(notes, phrase.Of("server %d has sent a client a message that is no response, "+
+				"although the assignment forbids that: %s", server, message))
+		}
+	}
+	return notes
 }
 
 // Skip returns the outcome of a check that decides nothing.
@@ -125,12 +143,7 @@ func explain(obstacle error, l phrase.Language) string {
 
 // play decides a requirement. An error keeps it from being checked, and all later ones.
 func (s *session) play(ctx context.Context, r requirement, result *testreport.Requirement) error {
-	s.begin(r.name)
-
-	err := s.prepare(ctx, r)
-	if err == nil {
-		err = r.play(s, ctx)
-	}
+	err := s.playSteps(ctx, r)
 
 	m, isMistake := errors.AsType[*mistake](err)
 	switch {
@@ -139,9 +152,24 @@ func (s *session) play(ctx context.Context, r requirement, result *testreport.Re
 	case ctx.Err() != nil:
 		return ctx.Err()
 	case isMistake:
-		s.report(m, r, result)
+		s.report(m, result)
 	default:
 		return err
+	}
+	return nil
+}
+
+func (s *session) playSteps(ctx context.Context, r requirement) error {
+	s.begin(r.name, r.steps[0])
+	if err := s.prepare(ctx, r); err != nil {
+		return err
+	}
+
+	for _, current := range r.steps {
+		s.begin(r.name, current)
+		if err := current.play(s, ctx); err != nil {
+			return err
+		}
 	}
 	return nil
 }

@@ -15,6 +15,13 @@ import (
 	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
 )
 
+func (m *model) options() Options {
+	return Options{
+		Servers: Servers, Dial: m.dial, Control: m, Seed: 1, Language: phrase.English,
+		Timeout: 10 * time.Second, StartTimeout: 30 * time.Second, OnWait: func(string, time.Duration) {},
+	}
+}
+
 // checkModel returns the outcome, and the virtual time that the check has taken.
 func checkModel(t *testing.T, m *model, change func(*Options, context.CancelFunc)) (outcome requirements.Outcome, elapsed time.Duration) {
 	if m.lag == 0 {
@@ -27,10 +34,7 @@ func checkModel(t *testing.T, m *model, change func(*Options, context.CancelFunc
 		defer cancel()
 		go m.run(ctx)
 
-		o := Options{
-			Servers: Servers, Dial: m.dial, Control: m, Seed: 1, Language: phrase.English,
-			Timeout: 10 * time.Second, StartTimeout: 30 * time.Second, OnWait: func(string, time.Duration) {},
-		}
+		o := m.options()
 		if change != nil {
 			change(&o, cancel)
 		}
@@ -64,8 +68,8 @@ func TestRightServersMeetAll(t *testing.T) {
 		newModel func() *model
 		limit    time.Duration
 	}{
-		"prompt":             {func() *model { return &model{} }, 30 * time.Second},
-		"slow messages":      {func() *model { return &model{lag: 3 * time.Second} }, 2 * time.Minute},
+		"prompt":             {func() *model { return &model{} }, 40 * time.Second},
+		"slow messages":      {func() *model { return &model{lag: 3 * time.Second} }, 3 * time.Minute},
 		"builder that polls": {func() *model { return &model{lag: time.Second, buildInterval: builderInterval} }, 2 * time.Minute},
 		"no rule for ties":   {func() *model { return &model{breaksNoTie: true} }, time.Minute},
 		"refuses at first":   {func() *model { return &model{isWarming: true} }, time.Minute},
@@ -76,7 +80,7 @@ func TestRightServersMeetAll(t *testing.T) {
 			if summarize(o) != "+++++++" || elapsed > tt.limit {
 				t.Errorf("%s, seed %d: after %v, got %+v", name, seed, elapsed, o)
 			}
-			if m.starts != [Servers]int{3, 3, 3} {
+			if m.starts != [Servers]int{5, 5, 5} {
 				t.Errorf("%s, seed %d: the servers have started %v times", name, seed, m.starts)
 			}
 		}
@@ -87,21 +91,29 @@ func TestOneMistakeFailsOneRequirement(t *testing.T) {
 	for defect, tt := range map[defect]struct{ signs, quoted string }{
 		neverListens: {"-bbbbbb", "server 1"},
 		refuses:      {"+-bbbbb", "503"},
-		noGossip:     {"+-bbbbb", "server 1 lacks #1"},
+		noGossip:     {"+-bbbbb", "server 0 lacks #1"},
+		flaky:        {"+-bbbbb", "#1"},
 		echo:         {"+-bbbbb", "#1"},
 		newTime:      {"+-+++++", `"t" of #1`},
 		lateBuilder:  {"++-bbbb", "#1 #2 #3"},
 		ownHashes:    {"++-bbbb", `"prev_hash"`},
 		neverRests:   {"++-bbbb", ""},
-		neverAdopts:  {"+++-b+b", "block 1 is [#4 #5 #6] on server 0, but [#7 #8 #9] on server 1"},
-		losesRecords: {"+++-b+b", "has accepted"},
-		repeats:      {"+++-b++", "more than once"},
+		neverAdopts:  {"+++-bbb", "block 1 is [#4 #5 #6] on server 0, but [#7 #8 #9] on server 1"},
+		losesRecords: {"+++-bbb", "has accepted"},
+		repeats:      {"+++-+++", "more than once"},
+		neverCleans:  {"+++-+++", "#1"},
+		ignoresTime:  {"+++-+++", "#"},
+		ignoresOld:   {"+++-+++", "#"},
 		failsBatches: {"+++-+++", "500"},
 		keepsRefused: {"+++-+++", "has refused"},
 		overdraws:    {"++++-++", "both"},
 		keepsRival:   {"++++-++", "keeps"},
 		crashes:      {"++++-++", "exit status 1"},
 		noCatchUp:    {"+++++-+", "server 0 has 0 of"},
+		eager:        {"+++++-+", "has accepted"},
+		emptiesPools: {"+++++-+", "has accepted"},
+		impatient:    {"+++++-+", "has accepted"},
+		fragile:      {"+++++-+", "block"},
 		noReconnect:  {"++++++-", "block 0"},
 		sharesData:   {"???????", ""},
 		keepsData:    {"???????", ""},
@@ -117,6 +129,34 @@ func TestOneMistakeFailsOneRequirement(t *testing.T) {
 			if !strings.Contains(r.Reason, tt.quoted) || r.Hint == "" || r.Servers[2].Output[0] != "output 2" {
 				t.Errorf("%s: got %+v, want a reason with %q", defect, r, tt.quoted)
 			}
+		}
+	}
+}
+
+// A race decides when a late record arrives, and must not decide the mark.
+func TestDuplicateCostsOnceWheneverItAppears(t *testing.T) {
+	for id := 1; ; id += 8 {
+		m := &model{defect: stale, staleFrom: id}
+		o, _ := checkModel(t, m, nil)
+		if !m.hasRepeated {
+			if id < 40 {
+				t.Errorf("the check has sent fewer than %d records", id)
+			}
+			return
+		}
+
+		if got := summarize(o); got != "+++-+++" {
+			t.Errorf("with a duplicate of record %d, got %s: %+v", id, got, o)
+		}
+	}
+}
+
+func TestNewsForClientsGetsANote(t *testing.T) {
+	for defect, notes := range map[defect]int{"": 0, tellsClients: 1} {
+		o, _ := checkModel(t, &model{defect: defect}, nil)
+
+		if summarize(o) != "+++++++" || len(o.Notes) != notes {
+			t.Errorf("%q: got %s and the notes %q", defect, summarize(o), o.Notes)
 		}
 	}
 }
@@ -147,6 +187,37 @@ func TestReportBeginsBeforeTheFirstDifference(t *testing.T) {
 	}
 }
 
+func TestReportShowsTheOffendingRecords(t *testing.T) {
+	for defect, count := range map[defect]int{overdraws: 2, repeats: 1, ownHashes: 1, neverCleans: 1, ignoresTime: 1, keepsRefused: 1} {
+		o, _ := checkModel(t, &model{defect: defect}, nil)
+
+		failed := o.Requirements[strings.Index(summarize(o), "-")]
+		shown := strings.FieldsFunc(failed.Servers[0].Ledger.String(), func(r rune) bool { return strings.ContainsRune(" []", r) })
+		if len(failed.Offending) != count {
+			t.Errorf("%s: the report marks %q, want %d records", defect, failed.Offending, count)
+		}
+
+		for _, name := range failed.Offending {
+			if !slices.Contains(shown, name) || !strings.Contains(failed.Reason, name) {
+				t.Errorf("%s: the report marks %s, but shows %q for the reason %q", defect, name, shown, failed.Reason)
+			}
+		}
+	}
+}
+
+// All of these lose a record, and each needs another remedy.
+func TestLossesHaveTheirOwnHints(t *testing.T) {
+	defectsByHint := map[string][]defect{}
+	for _, d := range []defect{losesRecords, ignoresTime, eager, emptiesPools, impatient} {
+		o, _ := checkModel(t, &model{defect: d}, nil)
+
+		hint := o.Requirements[strings.Index(summarize(o), "-")].Hint
+		if defectsByHint[hint] = append(defectsByHint[hint], d); len(defectsByHint[hint]) > 1 {
+			t.Errorf("%q share the hint %q", defectsByHint[hint], hint)
+		}
+	}
+}
+
 func TestCheckByURL(t *testing.T) {
 	for defect, want := range map[defect]string{"": "+++++", newTime: "+-bbb", overdraws: "++++-", neverListens: "?????"} {
 		m := &model{defect: defect}
@@ -162,7 +233,7 @@ func TestCheckByURL(t *testing.T) {
 }
 
 func TestInterruptionBlamesNoServer(t *testing.T) {
-	for after := time.Second / 2; ; after += time.Second {
+	for after := time.Second / 2; ; after += 2 * time.Second {
 		o, _ := checkModel(t, &model{}, func(_ *Options, cancel context.CancelFunc) { time.AfterFunc(after, cancel) })
 
 		signs := summarize(o)

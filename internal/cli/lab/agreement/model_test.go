@@ -19,6 +19,8 @@ type defect string
 
 const (
 	noGossip     defect = "records are not passed on"
+	oneIsMute    defect = "server 1 passes no record on"
+	flaky        defect = "the pools are hidden, and the second block loses a record"
 	echo         defect = "a known record is pooled again"
 	newTime      defect = "a peer's record gets a new time"
 	lateBuilder  defect = "a block needs four records"
@@ -38,6 +40,15 @@ const (
 	sharesData   defect = "a cut has no effect"
 	keepsData    defect = "a restart keeps the chain"
 	neverListens defect = "a server does not start"
+	ignoresTime  defect = "a record's identity lacks its time"
+	ignoresOld   defect = "the chain is searched for a record without its time"
+	stale        defect = "a late record is not compared with the chain"
+	neverCleans  defect = "a pool shows a record of the chain"
+	eager        defect = "a restarted server builds before it has the chain"
+	emptiesPools defect = "all servers copy the pool of a restarted one"
+	fragile      defect = "a failed handshake is not repeated"
+	impatient    defect = "a record is dropped if its message takes five seconds"
+	tellsClients defect = "clients get the news, too"
 )
 
 type modelRecord struct {
@@ -46,11 +57,14 @@ type modelRecord struct {
 	Amount   int    `json:"amount"`
 	Time     int    `json:"t"`
 	PrevHash any    `json:"prev_hash"`
+
+	id int // tells equal records apart, also if a defect changes their time
 }
 
 type modelServer struct {
 	isUp, isFresh bool
 	hasCrashed    bool
+	hasSynced     bool
 	pool          []modelRecord
 	chain         [][]modelRecord
 }
@@ -60,12 +74,15 @@ type model struct {
 	defect                 defect
 	lag, buildInterval     time.Duration // between two exchanges of state, and two runs of a builder that polls
 	breaksNoTie, isWarming bool          // neither is a mistake
+	staleFrom              int           // the id of the first record that a stale server gets late
 
 	mu      sync.Mutex
 	servers [Servers]modelServer
 	starts  [Servers]int
 	clock   int
 	isApart bool
+
+	hasRepeated bool // a stale server has got its one late record
 }
 
 func (m *model) run(ctx context.Context) {
@@ -87,8 +104,10 @@ func (m *model) run(ctx context.Context) {
 	}
 }
 
-func has(records []modelRecord, r modelRecord) bool {
-	return slices.ContainsFunc(records, func(other modelRecord) bool { return other.Receiver == r.Receiver })
+func has(records []modelRecord, r modelRecord, ignoresTime bool) bool {
+	return slices.ContainsFunc(records, func(other modelRecord) bool {
+		return other.Receiver == r.Receiver && (ignoresTime || other.id == r.id)
+	})
 }
 
 func canPay(earlier []modelRecord, r modelRecord) bool {
@@ -97,9 +116,9 @@ func canPay(earlier []modelRecord, r modelRecord) bool {
 }
 
 func (m *model) sync(index int, to, from *modelServer) {
-	own, other := fmt.Sprint(amountsOf(to.chain)), fmt.Sprint(amountsOf(from.chain))
+	own, other := fmt.Sprint(idsOf(to.chain)), fmt.Sprint(idsOf(from.chain))
 	isBetter := len(from.chain) > len(to.chain) || (len(from.chain) == len(to.chain) && other > own && !m.breaksNoTie)
-	isExtension := isBetter && own == fmt.Sprint(amountsOf(from.chain[:len(to.chain)]))
+	isExtension := isBetter && own == fmt.Sprint(idsOf(from.chain[:len(to.chain)]))
 
 	var abandoned []modelRecord
 	switch {
@@ -110,9 +129,18 @@ func (m *model) sync(index int, to, from *modelServer) {
 		to.chain = slices.Clone(from.chain)
 	}
 
+	isFirstSync := !to.hasSynced
+	to.hasSynced = true
+
 	switch m.defect {
 	case losesRecords:
 		abandoned = nil
+	case eager:
+		if isFirstSync {
+			abandoned = nil
+		}
+	case stale:
+		m.repeatOnce(to)
 	case repeats:
 		if !isExtension && len(abandoned) > 0 {
 			to.chain = append(to.chain, abandoned[:1])
@@ -132,16 +160,27 @@ func (m *model) sync(index int, to, from *modelServer) {
 		if m.defect == newTime {
 			r.Time++
 		}
-		if m.defect != noGossip {
+		isMute := m.defect == noGossip || (m.defect == oneIsMute && from == &m.servers[1])
+		if !isMute {
 			to.pool = append(to.pool, r)
 		}
 	}
 	m.clean(to)
 }
 
-func amountsOf(chain [][]modelRecord) (all []int) {
+// repeatOnce packs one record a second time, as a race would.
+func (m *model) repeatOnce(s *modelServer) {
+	packed := slices.Concat(s.chain...)
+
+	if i := slices.IndexFunc(packed, func(r modelRecord) bool { return r.id >= m.staleFrom }); i >= 0 && !m.hasRepeated {
+		s.chain = append(slices.Clone(s.chain), packed[i:i+1])
+		m.hasRepeated = true
+	}
+}
+
+func idsOf(chain [][]modelRecord) (all []int) {
 	for _, r := range slices.Concat(chain...) {
-		all = append(all, r.Amount)
+		all = append(all, r.id)
 	}
 	return all
 }
@@ -151,7 +190,8 @@ func (m *model) clean(s *modelServer) {
 
 	var kept []modelRecord
 	for _, r := range s.pool {
-		if !has(packed, r) && !has(kept, r) && (canPay(packed, r) || m.defect == keepsRival) {
+		isKnown := has(packed, r, m.defect == ignoresOld) || has(kept, r, m.defect == ignoresTime)
+		if !isKnown && (canPay(packed, r) || m.defect == keepsRival) {
 			kept = append(kept, r)
 		}
 	}
@@ -174,6 +214,10 @@ func (m *model) build(s *modelServer) {
 		}
 	}
 
+	if m.defect == flaky && len(s.chain) == 1 {
+		block = block[1:]
+	}
+
 	s.chain = append(s.chain, block)
 	m.clean(s)
 }
@@ -193,7 +237,14 @@ func (m *model) respond(index int, text string) (any, error) {
 
 	switch request.Op {
 	case "pool":
-		return map[string]any{"status": 200, "response": map[string]any{"pool": append([]modelRecord{}, s.pool...)}}, nil
+		pool := append([]modelRecord{}, s.pool...)
+		if m.defect == flaky {
+			pool = pool[:0]
+		}
+		if m.defect == neverCleans && len(s.chain) > 0 {
+			pool = append(pool, s.chain[0][0])
+		}
+		return map[string]any{"status": 200, "response": map[string]any{"pool": pool}}, nil
 	case "blocks":
 		blocks := []any{}
 		for _, block := range s.chain {
@@ -215,6 +266,7 @@ func (m *model) respond(index int, text string) (any, error) {
 	for _, r := range request.Args.Pool {
 		m.clock++
 		r.Time = m.clock
+		r.id = m.clock
 		s.pool = append(s.pool, r)
 
 		if m.defect == crashes && r.Sender[:8] != "00000000" {
@@ -245,8 +297,19 @@ func (m *model) Start(server int) error {
 			started.chain = m.servers[server].chain
 		}
 		m.servers[server] = started
+
+		m.isApart = m.isApart && m.defect != fragile
+		if m.defect == emptiesPools {
+			m.emptyPools()
+		}
 	})
 	return nil
+}
+
+func (m *model) emptyPools() {
+	for i := range m.servers {
+		m.servers[i].pool = nil
+	}
 }
 
 func (m *model) Stop(server int) []string {
@@ -266,8 +329,22 @@ func (m *model) Failure(server int) (failure phrase.Text) {
 func (m *model) AwaitLinks(context.Context) { time.Sleep(time.Second) }
 
 func (m *model) Hold() func() {
+	start := time.Now()
 	m.locked(func() { m.isApart = true })
-	return func() { m.locked(func() { m.isApart = false }) }
+
+	return func() {
+		m.locked(func() {
+			m.isApart = false
+			if m.defect == impatient && time.Since(start) >= 5*time.Second {
+				m.emptyPools()
+			}
+		})
+	}
+}
+
+func (m *model) BreakHandshakes() func() {
+	m.locked(func() { m.isApart = m.defect == fragile })
+	return func() {}
 }
 
 func (m *model) Cut() func() {
@@ -279,7 +356,7 @@ func (m *model) dial(_ context.Context, server int) (dialogue.Socket, error) {
 	if _, err := m.respond(server, `{"op":"pool"}`); err != nil {
 		return nil, &dialogue.Mistake{Cause: dialogue.NotListening, Problem: phrase.Verbatim("refused")}
 	}
-	return &modelSocket{model: m, server: server, responses: make(chan []byte, 1)}, nil
+	return &modelSocket{model: m, server: server, responses: make(chan []byte, 2)}, nil
 }
 
 type modelSocket struct {
@@ -292,6 +369,10 @@ func (s *modelSocket) Send(text string) error {
 	response, err := s.respond(s.server, text)
 	if err != nil {
 		return err
+	}
+
+	if s.defect == tellsClients {
+		s.responses <- []byte(`{"kind":"news"}`)
 	}
 
 	encoded, err := json.Marshal(response)

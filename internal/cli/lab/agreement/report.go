@@ -2,8 +2,10 @@ package agreement
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/cli/lab/dialogue"
 	"github.com/posnet/posnet/internal/cli/lab/phrase"
 	"github.com/posnet/posnet/internal/cli/testreport"
 )
@@ -14,16 +16,21 @@ const (
 	maxOutputLines = 8
 )
 
-// report completes a requirement that is not met. It stops the servers, for their output.
-func (s *session) report(m *mistake, r requirement, result *testreport.Requirement) {
+// report completes a requirement that is not met.
+func (s *session) report(m *mistake, result *testreport.Requirement) {
 	if exit, hasEnded := s.findExit(); hasEnded {
 		m = exit
 	}
 
+	s.describeMistake(m, result)
+	s.addOutput(result)
+}
+
+func (s *session) describeMistake(m *mistake, result *testreport.Requirement) {
 	l := s.options.Language
 	result.Result = testreport.NotMet
 	result.Reason = printable.Escape(m.problem.In(l))
-	result.Hint = cmp.Or(m.hint.In(l), r.hint.In(l))
+	result.Hint = cmp.Or(m.hint.In(l), s.step.hint.In(l))
 	result.Exchanges = m.exchange
 
 	if len(s.story) > 0 {
@@ -33,21 +40,41 @@ func (s *session) report(m *mistake, r requirement, result *testreport.Requireme
 		result.Story = append(result.Story, printable.Escape(event.In(l)))
 	}
 
-	result.Servers = s.describeViews()
-	if s.options.Control != nil {
-		for server, lines := range s.stopAll() {
-			result.Servers[server].Output = lines[max(0, len(lines)-maxOutputLines):]
+	for _, r := range m.records {
+		if !slices.Contains(result.Offending, r.name) {
+			result.Offending = append(result.Offending, r.name)
 		}
+	}
+	result.Servers = s.describeViews(s.firstShownBlock(m))
+}
+
+// addOutput stops the servers, for their output.
+func (s *session) addOutput(result *testreport.Requirement) {
+	if s.options.Control == nil {
+		return
+	}
+
+	for server, lines := range s.stopAll() {
+		result.Servers[server].Output = lines[max(0, len(lines)-maxOutputLines):]
 	}
 }
 
-// describeViews begins with the block before the first difference, or else with the first one of the requirement.
-func (s *session) describeViews() (servers []testreport.Server) {
-	first := s.knownBlocks
+// firstShownBlock is the block before the first difference, the first one with an offending record, or the first one of the step.
+func (s *session) firstShownBlock(m *mistake) int {
 	if position, differs := firstDifference(s.views); differs {
-		first = max(0, position-1)
+		return max(0, position-1)
 	}
 
+	isOffending := func(block []dialogue.Item) bool {
+		return slices.ContainsFunc(m.records, func(r *record) bool { return len(copies(r, block)) > 0 })
+	}
+	if position := slices.IndexFunc(s.views[0].chain, isOffending); position >= 0 {
+		return position
+	}
+	return s.knownBlocks
+}
+
+func (s *session) describeViews(first int) (servers []testreport.Server) {
 	for i, v := range s.views {
 		server := testreport.Server{Name: phrase.Of("server %d", i).In(s.options.Language)}
 		if v.isRead {

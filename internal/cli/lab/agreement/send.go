@@ -46,11 +46,32 @@ func (s *session) mints(server, count int) *merge {
 }
 
 func (s *session) add(m *merge, name, sender string, amount int) *record {
-	r := &record{Record: dialogue.Record{Sender: sender, Receiver: uuid.New().String(), Amount: amount}, name: name, server: m.server}
+	r := &record{
+		Record: dialogue.Record{Sender: sender, Receiver: uuid.New().String(), Amount: amount},
+		name:   name, server: m.server, lossHint: lossHint(),
+	}
 	m.records = append(m.records, r)
 	s.records = append(s.records, r)
 
 	return r
+}
+
+// repeat returns a request with the same payments as another one, which has not been sent.
+func (s *session) repeat(original *merge, server int) *merge {
+	m := &merge{server: server}
+	for _, r := range original.records {
+		m.records = append(m.records, &record{Record: r.Record, name: r.name, server: server, lossHint: r.lossHint})
+	}
+
+	s.records = append(s.records, m.records...)
+	return m
+}
+
+// explainLoss sets the hint for the case that a record of the request gets lost.
+func (m *merge) explainLoss(hint phrase.Text) {
+	for _, r := range m.records {
+		r.lossHint = hint
+	}
 }
 
 // post sends a request on its own connection, because its response can wait for a peer, even for a whole cut.
@@ -125,7 +146,12 @@ func (s *session) tellSent(merges ...*merge) {
 func (m *merge) mistake() *mistake {
 	problem := phrase.Of("server %d does not accept %s: %v", m.server, describe(m.records), m.refusal.Problem)
 
-	return &mistake{problem: problem, hint: m.refusal.Hint, exchange: m.exchange}
+	hint := m.refusal.Hint
+	if m.hasStatus(http.StatusServiceUnavailable) {
+		hint = phrase.Of("Respond with 503 only until the server has reached its peers and fetched the chain. " +
+			"Connect again after every failure.")
+	}
+	return &mistake{problem: problem, hint: hint, exchange: m.exchange, records: m.records}
 }
 
 // deliver sends mints until a server accepts them. It may refuse them while it has not reached its peers.
@@ -153,22 +179,28 @@ func (s *session) race(ctx context.Context, merges ...*merge) error {
 	if control := s.options.Control; control == nil {
 		<-s.postAll(ctx, merges...)
 		s.tell(phrase.Of("at the same time:"))
+		s.tellSent(merges...)
 	} else {
-		release := control.Hold()
-		done := s.postAll(ctx, merges...)
-		if awaitBriefly(done) {
-			s.awaitOwnBlocks(ctx, merges)
-		}
-		release()
-		<-done
-		s.tell(phrase.Of("while the messages between the servers were delayed:"))
+		s.postApart(ctx, control.Hold(), merges...)
 	}
-	s.tellSent(merges...)
 
 	if !slices.ContainsFunc(merges, func(m *merge) bool { return m.refusal == nil }) {
 		return merges[0].mistake()
 	}
 	return judgeResponses(merges...)
+}
+
+// postApart sends requests while the links are held, and releases them when each server has done what it can do alone.
+func (s *session) postApart(ctx context.Context, release func(), merges ...*merge) {
+	done := s.postAll(ctx, merges...)
+	if awaitBriefly(done) {
+		s.awaitOwnBlocks(ctx, merges)
+	}
+	release()
+	<-done
+
+	s.tell(phrase.Of("while the messages between the servers were delayed:"))
+	s.tellSent(merges...)
 }
 
 // awaitOwnBlocks gives each server that has got three records the time to build their block, because its builder may poll.

@@ -20,12 +20,15 @@ type session struct {
 	views   []view             // the latest
 
 	subject     string        // the current requirement
-	story       []phrase.Text // what the check has done for it
+	step        step          // its current step
+	story       []phrase.Text // what the check has done in that step
 	knownBlocks int           // the number of blocks before it
 
 	isRunning bool      // the check has started the servers, and has not stopped them
 	waiting   []*record // are in all pools
 	amount    int       // of the latest record
+
+	duplicate *testreport.Requirement // the report of the first one; nil until then
 }
 
 func newSession(o Options) *session {
@@ -58,8 +61,9 @@ func (s *session) at(role int) int {
 	return (role + offset) % count
 }
 
-func (s *session) begin(subject string) {
+func (s *session) begin(subject string, current step) {
 	s.subject = subject
+	s.step = current
 	s.knownBlocks = len(s.views[0].chain)
 	if len(s.waiting) == 0 { // otherwise, the story of these records continues
 		s.story = nil
@@ -72,6 +76,9 @@ func (s *session) observe(ctx context.Context) {
 	views := make([]view, len(s.clients))
 	for server, client := range s.clients {
 		views[server] = read(ctx, client, s.firstBlock)
+		if s.duplicate != nil {
+			views[server].pool = withoutDuplicates(views[server])
+		}
 	}
 
 	s.views = views
@@ -80,11 +87,13 @@ func (s *session) observe(ctx context.Context) {
 // prepare starts the servers if they do not run. The last requirement always gets new ones, which shows whether they
 // have really lost their data in the one before.
 func (s *session) prepare(ctx context.Context, r requirement) error {
-	control := s.options.Control
-	if control == nil || (s.isRunning && r.name != partition) {
+	if s.options.Control == nil || (s.isRunning && r.name != partition) {
 		return nil
 	}
+	return s.restartAll(ctx)
+}
 
+func (s *session) restartAll(ctx context.Context) error {
 	s.stopAll()
 	earlier := s.records
 	s.records = nil
@@ -101,7 +110,7 @@ func (s *session) prepare(ctx context.Context, r requirement) error {
 	if err := s.awaitAll(ctx); err != nil {
 		return err
 	}
-	control.AwaitLinks(ctx)
+	s.options.Control.AwaitLinks(ctx)
 
 	s.observe(ctx)
 	for server, v := range s.views {

@@ -12,8 +12,14 @@ import (
 
 // Each step begins and ends with settled servers. Only pools leaves its two records to blocks.
 
-// spreadTime is how long the assignment allows for passing on a record.
-const spreadTime = 2 * time.Second
+const (
+	// spreadTime is how long the assignment allows for passing on a record.
+	spreadTime = 2 * time.Second
+	// clockResolution separates equal payments, so that their t differs even if it counts whole seconds.
+	clockResolution = time.Second
+	// blindRounds blocks are built if the pools are wrong. A server that gets every second one right passes one of 64 checks.
+	blindRounds = 6
+)
 
 func (s *session) playConnect(ctx context.Context) error {
 	if s.options.Control != nil {
@@ -43,16 +49,37 @@ func (s *session) skipPages(ctx context.Context) {
 	}
 }
 
+// playPools sends a record to each server. Three records would make a block, so the servers restart after the first one.
 func (s *session) playPools(ctx context.Context) error {
+	if s.options.Control != nil {
+		first, err := s.deliver(ctx, s.at(1), 1)
+		if err != nil {
+			return err
+		}
+		if err := s.awaitPools(ctx, first); err != nil {
+			return err
+		}
+
+		if err := s.restartAll(ctx); err != nil {
+			return err
+		}
+		s.story = nil
+		s.amount = 0
+	}
+
 	records, err := s.deliverTwo(ctx)
 	if err == nil {
-		err = s.await(ctx, s.effectTimeout(), func(views []view) *mistake { return judgePools(views, records) })
+		err = s.awaitPools(ctx, records)
 	}
 
 	if err == nil {
 		s.waiting = records
 	}
 	return err
+}
+
+func (s *session) awaitPools(ctx context.Context, records []*record) error {
+	return s.await(ctx, s.effectTimeout(), func(views []view) *mistake { return judgePools(views, records) })
 }
 
 func (s *session) deliverTwo(ctx context.Context) ([]*record, error) {
@@ -65,17 +92,33 @@ func (s *session) deliverTwo(ctx context.Context) ([]*record, error) {
 	return append(first, second...), err
 }
 
-// playBlocks adds no mint before each server has its block. Otherwise, a right chain could split the three records.
-func (s *session) playBlocks(ctx context.Context) (err error) {
-	records := s.waiting
-	s.waiting = nil
-	if records == nil { // the pools do not show when the records have spread
-		if records, err = s.deliverTwo(ctx); err != nil {
-			return err
-		}
-		pause.For(ctx, spreadTime)
+// playBlocks completes the records that wait in the pools.
+//
+// If the pools are wrong, the servers may only hide their records, and can earn the other points. Or they lose and repeat records by
+// chance, and one lucky block must not decide the mark. Several blocks tell these apart.
+func (s *session) playBlocks(ctx context.Context) error {
+	if records := s.waiting; records != nil {
+		s.waiting = nil
+		return s.completeBlock(ctx, records)
 	}
 
+	for range blindRounds {
+		records, err := s.deliverTwo(ctx)
+		if err != nil {
+			return err
+		}
+
+		pause.For(ctx, spreadTime) // the pools do not show when the records have spread
+		if err := s.completeBlock(ctx, records); err != nil {
+			return err
+		}
+	}
+
+	return nil
+}
+
+// completeBlock adds no mint before each server has its block. Otherwise, a right chain could split the three records.
+func (s *session) completeBlock(ctx context.Context, records []*record) error {
 	third, err := s.deliver(ctx, s.at(1), 1)
 	if err != nil {
 		return err
@@ -100,6 +143,35 @@ func (s *session) playOnce(ctx context.Context) error {
 	}
 
 	return nil
+}
+
+// payEqualAmounts sends one mint three times: the second time when the chain has it, and the third time while it waits in a pool.
+func (s *session) payEqualAmounts(ctx context.Context) error {
+	original := s.mints(s.at(0), 1)
+	original.explainLoss(phrase.Of("Equal payments with different t are different records. " +
+		"Compare sender, receiver, amount and t, in the pool and in the chain."))
+
+	if err := s.postOne(ctx, original); err != nil {
+		return err
+	}
+	if err := s.settle(ctx); err != nil {
+		return err
+	}
+
+	for range 2 {
+		pause.For(ctx, clockResolution)
+		if err := s.postOne(ctx, s.repeat(original, s.at(1))); err != nil {
+			return err
+		}
+	}
+	return s.settle(ctx)
+}
+
+func (s *session) postOne(ctx context.Context, m *merge) error {
+	s.post(ctx, m)
+	s.tellSent(m)
+
+	return judgeResponses(m)
 }
 
 func (s *session) mintsForAll(count int) (merges []*merge) {
@@ -131,45 +203,13 @@ func (s *session) spendTwice(ctx context.Context, fund *record, first, second *m
 	b := s.add(second, fund.name+"b", fund.Receiver, fund.Amount)
 	a.rival = b
 	b.rival = a
+
+	a.lossHint = phrase.Of("One of the two payments must stay, also if its block is abandoned. " +
+		"Compare records by sender, receiver, amount and t, not by the amount alone.")
+	b.lossHint = a.lossHint
 	s.tell(phrase.Of("%s and %s each pay all tokens that %s has minted", a.name, b.name, fund.name))
 
 	if err := s.race(ctx, first, second); err != nil {
-		return err
-	}
-	return s.settle(ctx)
-}
-
-// playReturn restarts each server, or the mark of a fixed leader would depend on its number.
-func (s *session) playReturn(ctx context.Context) error {
-	if err := s.buildBlock(ctx); err != nil {
-		return err
-	}
-
-	chain := s.views[0].chain
-	for role := range s.clients {
-		server := s.at(role)
-		s.tell(phrase.Of("restarted server %d without its data", server))
-		s.options.Control.Stop(server)
-
-		err := s.start(server)
-		if err == nil {
-			err = s.awaitListening(ctx, server)
-		}
-		if err == nil {
-			err = s.await(ctx, s.effectTimeout(), func(views []view) *mistake { return s.judgeRestart(views, chain) })
-		}
-		if err != nil {
-			return err
-		}
-	}
-
-	s.options.Control.AwaitLinks(ctx)
-	return s.buildBlock(ctx)
-}
-
-// buildBlock uses the server that has restarted first, because it must have reconnected to both others since.
-func (s *session) buildBlock(ctx context.Context) error {
-	if _, err := s.deliver(ctx, s.at(0), blockSize); err != nil {
 		return err
 	}
 	return s.settle(ctx)

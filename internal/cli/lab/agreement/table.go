@@ -19,12 +19,19 @@ const (
 )
 
 type requirement struct {
-	name              string
-	description, hint phrase.Text
-	play              func(*session, context.Context) error
+	name        string
+	description phrase.Text
+	steps       []step
 
 	// follows lists the requirements whose mistakes can look like a mistake in this one. So one mistake fails one requirement.
 	follows []string
+}
+
+// step tries to break some rules of the assignment.
+type step struct {
+	name string
+	play func(*session, context.Context) error
+	hint phrase.Text // for a mistake that has none of its own
 }
 
 func (r requirement) result(l phrase.Language) testreport.Requirement {
@@ -36,26 +43,40 @@ func (r requirement) result(l phrase.Language) testreport.Requirement {
 // table returns the requirements that the options allow to check, in the order in which students should work on them.
 func table(o Options) []requirement {
 	all := []requirement{{
-		name: connect, play: (*session).playConnect,
+		name:        connect,
 		description: phrase.Of("All servers start, and respond to pool and blocks."),
-		hint:        phrase.Of("Accept --port, --id, --data and --peers. Listen on 127.0.0.1, also while no peer is reachable."),
+		steps: []step{{
+			"start", (*session).playConnect,
+			phrase.Of("Accept --port, --id, --data and --peers. Listen on 127.0.0.1, also while no peer is reachable."),
+		}},
 	}, {
-		name: pools, play: (*session).playPools,
+		name:        pools,
 		description: phrase.Of("A record sent to one server appears once in each pool."),
-		hint:        phrase.Of("Pass each new record on to the peers, and show it in the pool of every server."),
+		steps: []step{{
+			"single records", (*session).playPools,
+			phrase.Of("Pass each new record on to the peers, and show it in the pool of every server."),
+		}},
 	}, {
-		name: blocks, play: (*session).playBlocks, follows: []string{pools},
+		name: blocks, follows: []string{pools},
 		description: phrase.Of("Three records, each sent to another server, end in one block that all return."),
-		hint:        phrase.Of("Count the records of peers toward the three, and pass each new block on unchanged."),
+		steps: []step{{
+			"third record", (*session).playBlocks,
+			phrase.Of("Count the records of peers toward the three, and pass each new block on unchanged."),
+		}},
 	}, {
-		name: once, play: (*session).playOnce, follows: []string{pools},
+		name: once, follows: []string{pools},
 		description: phrase.Of("After simultaneous merges, the chains are equal, and have each record once."),
-		hint: phrase.Of("Two servers can build at the same moment. Adopt the longer chain, and give equally long " +
-			"ones a fixed order. Or let only one server build."),
+		steps: []step{
+			{"simultaneous merges", (*session).playOnce, forkHint()},
+			{"equal payments", (*session).payEqualAmounts, forkHint()},
+		},
 	}, {
-		name: spend, play: (*session).playSpend, follows: []string{pools, once},
+		name: spend, follows: []string{pools, once},
 		description: phrase.Of("An account pays all it has at two servers at once, and only one payment stays."),
-		hint:        phrase.Of("After each new block, drop the records that their sender can no longer pay, on every server."),
+		steps: []step{{
+			"rival payments", (*session).playSpend,
+			phrase.Of("After each new block, drop the records that their sender can no longer pay, on every server."),
+		}},
 	}}
 
 	if o.Control == nil {
@@ -63,13 +84,35 @@ func table(o Options) []requirement {
 	}
 
 	return append(all, requirement{
-		name: rejoin, play: (*session).playReturn, follows: []string{pools, once},
-		description: phrase.Of("Each server restarts without its data, and gets the whole chain and later blocks."),
-		hint: phrase.Of("Exchange the chains whenever a connection opens, also with a leader, and never adopt a " +
-			"shorter one. Connect again after every failure."),
+		name: rejoin, follows: []string{pools, once},
+		description: phrase.Of("After restarts, failed handshakes and delays, the servers agree, and have lost no record."),
+		steps: []step{
+			{"restart at rest", (*session).restartAtRest, restartHint()},
+			{"failed handshakes", (*session).failHandshakes, reconnectHint()},
+			{"restart in use", (*session).restartInUse, restartHint()},
+			{"slow messages", (*session).delayMessages, reconnectHint()},
+		},
 	}, requirement{
-		name: partition, play: (*session).playPartition, follows: []string{pools, once, rejoin},
+		name: partition, follows: []string{pools, once, rejoin},
 		description: phrase.Of("Optional: after a cut, the servers have one chain, and have lost no record."),
-		hint:        phrase.Of("Exchange chains and pools whenever a connection opens again. Respond with 202 only if you keep the record."),
+		steps: []step{{
+			"cut", (*session).playPartition,
+			phrase.Of("Exchange chains and pools whenever a connection opens again. Respond with 202 only if you keep the record."),
+		}},
 	})
+}
+
+func forkHint() phrase.Text {
+	return phrase.Of("Two servers can build at the same moment. Adopt the longer chain, and give equally long " +
+		"ones a fixed order. Or let only one server build.")
+}
+
+func restartHint() phrase.Text {
+	return phrase.Of("Exchange the chains whenever a connection opens, also with a leader, and never adopt a " +
+		"shorter one. Connect again after every failure.")
+}
+
+func reconnectHint() phrase.Text {
+	return phrase.Of("Connect again after every failure, also after a timeout. A failed handshake can raise any exception, " +
+		"so catch all of them.")
 }

@@ -95,9 +95,20 @@ func (s *session) await(ctx context.Context, timeout time.Duration, g goal) erro
 	return nil
 }
 
-// settle waits until the pools are empty, and all servers have one right chain. Fewer than three records wait forever,
-// and so can chains of equal length, so it adds mints whenever the servers have stopped.
+// settle waits until the pools are empty, and all servers have one right chain, apart from duplicates.
 func (s *session) settle(ctx context.Context) error {
+	err := s.awaitSettled(ctx)
+
+	// A duplicate in a pool can have been the only obstacle. From now on, the views omit those.
+	if isFirst := s.noteDuplicate(); isFirst && err != nil {
+		return s.awaitSettled(ctx)
+	}
+	return err
+}
+
+// awaitSettled adds mints whenever the servers have stopped, because fewer than three records wait forever, and so can chains of
+// equal length.
+func (s *session) awaitSettled(ctx context.Context) error {
 	deadline := time.Now().Add(maxTimeouts * s.effectTimeout())
 	var nudges []*merge
 	defer func() { s.tellNudges(nudges) }()

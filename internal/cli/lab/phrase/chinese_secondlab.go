@@ -44,8 +44,39 @@ var secondLab = [][2]string{
 		"每出现一个新区块，每台服务器都要丢弃付款方已无力支付的记录。",
 	},
 	{
-		"Each server restarts without its data, and gets the whole chain and later blocks.",
-		"每台服务器在丢失数据后重启，都能取得整条链和之后的区块。",
+		"After restarts, failed handshakes and delays, the servers agree, and have lost no record.",
+		"经历重启、握手失败和延迟之后，各服务器保持一致，且没有丢失记录。",
+	},
+	{
+		"Connect again after every failure, also after a timeout. A failed handshake can raise any exception, so catch all of them.",
+		"每次失败后都要重连，超时也不例外。握手失败可能抛出任何异常，所以请捕获所有异常。",
+	},
+	{
+		"Respond with 503 only until the server has reached its peers and fetched the chain. Connect again after every failure.",
+		"只有在连上对等服务器并取回链之前才能返回 503。每次连接失败后都要重连。",
+	},
+	{
+		"A restarted server has an empty pool. Do not replace the pools of its peers with that: " +
+			"fetch their pools with the chain, or keep the records that it lacks.",
+		"重启后的服务器记录池是空的。不要用它替换对等服务器的记录池：请在取回链时一并取回记录池，或者保留它所缺少的记录。",
+	},
+	{
+		"Until a restarted server has fetched the chain, refuse a merge with 503, or let it wait. " +
+			"If the server builds blocks before that, return their records to the pool.",
+		"重启后的服务器在取回链之前，请用 503 拒绝 merge，或者让它等待。如果在此之前已经出块，请把这些区块中的记录放回记录池。",
+	},
+	{
+		"A message can take five seconds. If you stop waiting for a peer, keep the record, and send it again.",
+		"一条消息可能需要五秒才能到达。如果不再等待对等服务器，请保留记录并再次发送。",
+	},
+	{
+		"Equal payments with different t are different records. Compare sender, receiver, amount and t, in the pool and in the chain.",
+		"t 不同的相同付款是不同的记录。在记录池和链中都要比较 sender、receiver、amount 和 t。",
+	},
+	{
+		"One of the two payments must stay, also if its block is abandoned. " +
+			"Compare records by sender, receiver, amount and t, not by the amount alone.",
+		"两笔付款必须保留一笔，即使它所在的区块被放弃。请按 sender、receiver、amount 和 t 比较记录，不要只比较金额。",
 	},
 	{
 		"Exchange the chains whenever a connection opens, also with a leader, and never adopt a shorter one. " +
@@ -82,8 +113,9 @@ var secondLab = [][2]string{
 		"每出现一个新区块，请移除链中已有的记录和付款方无力支付的记录。只要还剩三条，就再次出块。",
 	},
 	{
-		"Return the records of an abandoned block to the pool. When you adopt a chain, keep the records that it lacks.",
-		"请把被放弃的区块中的记录放回记录池。采用另一条链时，请保留它所缺少的记录。",
+		"With the longest chain, return the records of an abandoned block to the pool. " +
+			"With a leader, respond with 202 only if the leader has the record, or if you keep it and send it again.",
+		"采用最长链时，请把被放弃的区块中的记录放回记录池。采用领导者时，只有领导者已收到记录，或者你保留记录并再次发送，才能返回 202。",
 	},
 	{"server %d has refused %s, but the chain has it", "服务器 %d 拒绝了 %s，链中却有它"},
 	{
@@ -120,6 +152,12 @@ var secondLab = [][2]string{
 		"%[2]s 的 %[1]q 在服务器 %[4]d 上是 %[3]v，在服务器 %[6]d 上却是 %[5]v",
 	},
 	{"the chain has %s more than once", "链中的 %s 出现了不止一次"},
+	{"the chain has %s %d times, but it was sent only %d times", "链中的 %s 出现了 %d 次，但只发送了 %d 次"},
+	{"the pool of server %d keeps %s, although its chain has it", "服务器 %d 的记录池一直留有 %s，而它的链中已有这条记录"},
+	{
+		"the servers have accepted %s %d times, but the chain has only %d of these records",
+		"服务器接受了 %s 共 %d 次，链中却只有其中的 %d 条记录",
+	},
 	{"the chain has both %s and %s", "链中同时有 %s 和 %s"},
 	{"the chain has more than %d pages", "链超过了 %d 页"},
 	{
@@ -144,6 +182,15 @@ var secondLab = [][2]string{
 	{"%s and %s each pay all tokens that %s has minted", "%s 和 %s 各自支付 %s 铸造的全部代币"},
 	{"restarted server %d without its data", "清空数据并重启了服务器 %d"},
 	{"cut all links between the servers", "切断了服务器之间的所有连接"},
+	{
+		"closed all connections between the servers, and let the next handshake of each fail",
+		"关闭了服务器之间的所有连接，并让每条连接的下一次握手失败",
+	},
+	{"while the messages between the servers took five seconds:", "在服务器之间的消息需要五秒才能到达期间："},
+	{
+		"server %d has sent a client a message that is no response, although the assignment forbids that: %s",
+		"服务器 %d 向客户端发送了一条不是响应的消息，而实验要求禁止这样做：%s",
+	},
 	{"restored the links", "恢复了连接"},
 	{
 		"a record has got from server %d to server %d although all links were cut: " +

@@ -1,17 +1,31 @@
 package server
 
 import (
+	"bufio"
 	"context"
 	"errors"
+	"io"
 	"net"
+	"net/http"
 	"sync"
+	"time"
 
 	"github.com/posnet/posnet/internal/basics/pause"
 	"github.com/posnet/posnet/internal/basics/relay"
 )
 
-// maxConnections limits those of one link, so that a server cannot use up the files that the check may open.
-const maxConnections = 100
+const (
+	// maxConnections limits those of one link, so that a server cannot use up the files that the check may open.
+	maxConnections = 100
+
+	// maxEarlyWait is how long a connection waits for a server that does not listen yet. Without that wait, the order in which the
+	// servers come up would decide whose handshake fails. Without an end, servers that connect before they listen would wait for
+	// each other.
+	maxEarlyWait = 3 * time.Second
+
+	// requestTimeout is how long a handshake that is to fail waits for its request.
+	requestTimeout = time.Second
+)
 
 // link carries the connections that one server opens to another.
 type link struct{ from, to int }
@@ -21,6 +35,7 @@ type linkState struct {
 	connections int
 	wasTried    bool // since the cluster has started
 	hasWorked   bool // since both of its servers have started
+	failsNext   bool // the next handshake
 }
 
 // links relay all traffic between the servers, so that a check can delay it, or cut it. A link keeps its address if
@@ -80,41 +95,86 @@ func (l *links) accept(id link, listener net.Listener) {
 	}
 }
 
-// admit starts to forward a connection, unless the link is cut or full.
+// admit starts to forward a connection, or to fail its handshake, unless the link is full.
 func (l *links) admit(id link, client net.Conn) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
 	state := l.states[id]
 	state.wasTried = true
-	if l.connected.Err() != nil || state.connections == maxConnections {
+	if state.connections == maxConnections {
 		return false
 	}
 
 	state.connections++
-	ctx, target := l.connected, l.targets[id.to]
-	l.forwarders.Go(func() {
-		l.forward(ctx, state, client, target)
-
+	end := func() {
 		l.mu.Lock()
 		defer l.mu.Unlock()
 		state.connections--
+	}
+
+	ctx := l.connected
+	if isCut := ctx.Err() != nil; isCut || state.failsNext {
+		state.failsNext = false
+		go func() {
+			defer end()
+			failHandshake(client)
+		}()
+		return true
+	}
+
+	l.forwarders.Go(func() {
+		defer end()
+		l.forward(ctx, id, client)
 	})
 	return true
 }
 
-func (l *links) forward(ctx context.Context, state *linkState, client net.Conn, target string) {
-	server, err := new(net.Dialer).DialContext(ctx, "tcp", target)
-	if err != nil {
+// failHandshake reads the request before it closes the connection. Unread bytes would make that a reset, so a race would decide which
+// exception the server gets.
+func failHandshake(client net.Conn) {
+	defer client.Close()
+
+	_ = client.SetReadDeadline(time.Now().Add(requestTimeout)) // it fails only if the connection has ended
+	_, _ = http.ReadRequest(bufio.NewReader(io.LimitReader(client, http.DefaultMaxHeaderBytes)))
+}
+
+func (l *links) forward(ctx context.Context, id link, client net.Conn) {
+	server, isConnected := l.dial(ctx, id)
+	if !isConnected {
 		client.Close()
 		return
 	}
 
 	l.mu.Lock()
-	state.hasWorked = true
+	l.states[id].hasWorked = true
 	l.mu.Unlock()
 
 	relay.Join(ctx, heldConn{client, func() { l.awaitRelease(ctx) }}, server.(*net.TCPConn))
+}
+
+// dial waits for the server at the end of a link, unless the one at its beginning restarts.
+func (l *links) dial(ctx context.Context, id link) (server net.Conn, isConnected bool) {
+	origin := l.target(id.from)
+
+	poll(ctx, maxEarlyWait, func() bool {
+		if l.target(id.from) != origin {
+			return true
+		}
+
+		var err error
+		server, err = new(net.Dialer).DialContext(ctx, "tcp", l.target(id.to))
+		isConnected = err == nil
+		return isConnected
+	})
+	return server, isConnected
+}
+
+func (l *links) target(server int) string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	return l.targets[server]
 }
 
 // setTarget directs the links of a server to its new address.
@@ -164,7 +224,27 @@ func (l *links) awaitRelease(ctx context.Context) {
 	}
 }
 
-// Cut closes all connections between the servers, and refuses new ones until heal is called. A library would take
+// BreakHandshakes closes all connections between the servers. Until stop is called, the first new handshake of each link fails,
+// however late it comes.
+func (l *links) BreakHandshakes() (stop func()) {
+	setAll := func(failsNext bool) {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+
+		for _, state := range l.states {
+			state.failsNext = failsNext
+			state.hasWorked = state.hasWorked && !failsNext
+		}
+	}
+
+	heal := l.Cut()
+	setAll(true)
+	heal()
+
+	return func() { setAll(false) }
+}
+
+// Cut closes all connections between the servers, and fails new handshakes until heal is called. A library would take
 // about a minute to notice mere silence. When Cut returns, no further byte crosses.
 func (l *links) Cut() (heal func()) {
 	l.mu.Lock()

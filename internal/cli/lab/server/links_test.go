@@ -1,9 +1,12 @@
 package server
 
 import (
+	"errors"
 	"io"
 	"net"
+	"os"
 	"testing"
+	"testing/synctest"
 	"time"
 )
 
@@ -41,9 +44,70 @@ func newEchoLink(t *testing.T) (*links, func() net.Conn) {
 }
 
 func echoes(conn net.Conn) bool {
-	conn.Write([]byte("x"))
-	_, err := conn.Read(make([]byte, 1))
-	return err == nil
+	return exchange(conn) == nil
+}
+
+func exchange(conn net.Conn) error {
+	const handshake = "GET /ws HTTP/1.1\r\nHost: peer\r\n\r\n"
+
+	conn.Write([]byte(handshake))
+	_, err := io.ReadFull(conn, make([]byte, len(handshake)))
+	return err
+}
+
+func TestOnlyTheNextHandshakeFails(t *testing.T) {
+	l, dial := newEchoLink(t)
+	open := dial()
+	if !echoes(open) {
+		t.Fatal("the link does not work")
+	}
+
+	stop := l.BreakHandshakes()
+	if echoes(open) || l.areUp() {
+		t.Error("a connection has survived")
+	}
+	if err := exchange(dial()); !errors.Is(err, io.EOF) {
+		t.Errorf("the next handshake ends with %v, want an orderly end", err)
+	}
+	if !echoes(dial()) || !l.areUp() {
+		t.Error("the second handshake has failed")
+	}
+	stop()
+
+	l.BreakHandshakes()()
+	if !echoes(dial()) {
+		t.Error("a handshake has failed after the stop")
+	}
+}
+
+func TestEarlyConnectionWaitsForItsPeer(t *testing.T) {
+	l, dial := newEchoLink(t)
+	target := l.target(1)
+	l.setTarget(1, "")
+
+	conn := dial()
+	conn.SetReadDeadline(time.Now().Add(2 * probeInterval))
+	if _, err := conn.Read(make([]byte, 1)); !errors.Is(err, os.ErrDeadlineExceeded) {
+		t.Fatalf("before the peer listens, the connection ends with %v", err)
+	}
+
+	l.setTarget(1, target)
+	conn.SetReadDeadline(time.Time{})
+	if !echoes(conn) {
+		t.Error("the connection has not reached the peer")
+	}
+}
+
+// Servers that connect before they listen would otherwise wait for each other.
+func TestEarlyConnectionGivesUp(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := newLinks()
+		start := time.Now()
+
+		if _, isConnected := l.dial(t.Context(), link{0, 1}); isConnected || time.Since(start) > maxEarlyWait+probeInterval {
+			t.Errorf("after %v, the connection exists: %t", time.Since(start), isConnected)
+		}
+	})
 }
 
 func TestCutEndsAndRefusesConnections(t *testing.T) {

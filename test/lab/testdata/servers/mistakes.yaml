@@ -1,5 +1,5 @@
 # Servers of the second lab with one typical mistake each. A patch has pairs of an old text and its replacement.
-# "fails" is the requirement that the mistake must fail.
+# "fails" is the requirement that the mistake must fail, or "note" if it only earns a note.
 #
 # A model wrote the servers in this directory and their mistakes from the assignment alone, without the check.
 
@@ -84,12 +84,12 @@
 
 - name: records of abandoned blocks are lost
   base: gossip.py
-  fails: partition # while the links work, the peers' pools still have the records
+  fails: return # while the links work, the peers' pools still have the records
   patch:
     - "[record for record in records_of(self.chain) if key(record) not in confirmed]"
     - "[]"
 
-# Rule 1: a new record reaches all servers. The first loop never ends, so nobody asks server 2.
+# Rule 1: a new record reaches all servers. The first loop never ends, so no server asks server 2.
 - name: only the first peer is asked
   base: polling.py
   fails: pools
@@ -114,7 +114,7 @@
 # Rule 4: lose no other record. A record that the peer has not heard of yet is overwritten.
 - name: a peer's pool replaces the own pool
   base: solution2.py
-  fails: once
+  fails: pools
   patch:
     - 'self.add(abandoned + args["pool"])'
     - |-
@@ -132,7 +132,7 @@
 # The rule after rule 7: a server that refuses a merge with 503 must not keep those records.
 - name: a refused merge is still forwarded later
   base: leader.py
-  fails: partition
+  fails: return
   patch:
     - "        task.cancel()\n"
     - ""
@@ -175,10 +175,19 @@
 
 - name: a follower accepts what it cannot forward
   base: leader.py
-  fails: partition
+  fails: return
   patch:
     - "        task.cancel()\n        return reply(503)"
     - "        task.cancel()\n        return reply(202)"
+
+- name: a follower gives up forwarding after five attempts
+  base: leader.py
+  fails: partition
+  patch:
+    - "other than 503.\"\"\"\n    while True:"
+    - "other than 503.\"\"\"\n    for _ in range(5):"
+    - "        await asyncio.sleep(0.2)\n\n\nclass Server:"
+    - "        await asyncio.sleep(0.2)\n\n    return reply(202)\n\n\nclass Server:"
 
 # Rule 1: t is part of a record's identity. Without it, a second equal payment is lost.
 - name: equal payments count as one record
@@ -259,10 +268,17 @@
                   self.add_record({**record, "t": self.stamp(), "prev_hash": None}, len(self.chain))
                   self.announce("record", record=self.pool[-1])
 
+- name: a late pool is not compared with the chain
+  base: polling.py
+  fails: once
+  patch:
+    - "records_of(self.blocks) + self.pool}"
+    - "self.pool + records_of(self.blocks[-1:])}"
+
 # Clients expect one response for each request, and must not get the messages for peers.
 - name: clients get the news for peers
   base: gossip.py
-  fails: pools
+  fails: note
   patch:
     - |2
               with suppress(ConnectionClosed):
