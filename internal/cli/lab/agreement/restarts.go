@@ -2,7 +2,6 @@ package agreement
 
 import (
 	"context"
-	"sync"
 	"time"
 
 	"github.com/posnet/posnet/internal/basics/pause"
@@ -90,9 +89,8 @@ func (s *session) restartAndSend(ctx context.Context, server int) error {
 	s.options.Control.Stop(server)
 
 	// A server may fetch the chain before it listens, so the delay must end by itself.
-	release := sync.OnceFunc(s.options.Control.Hold())
+	release := s.holdAtMost(maxDelay)
 	defer release()
-	defer time.AfterFunc(maxDelay, release).Stop()
 
 	if err := s.startAgain(ctx, server); err != nil {
 		return err

@@ -190,6 +190,17 @@ func (s *session) race(ctx context.Context, merges ...*merge) error {
 	return judgeResponses(merges...)
 }
 
+// holdAtMost delays the messages between the servers until release is called, or a time has passed.
+func (s *session) holdAtMost(limit time.Duration) (release func()) {
+	end := sync.OnceFunc(s.options.Control.Hold())
+	timer := time.AfterFunc(limit, end)
+
+	return func() {
+		timer.Stop()
+		end()
+	}
+}
+
 // postApart sends requests while the links are held, and releases them when each server has done what it can do alone.
 func (s *session) postApart(ctx context.Context, release func(), merges ...*merge) {
 	done := s.postAll(ctx, merges...)

@@ -82,7 +82,12 @@ func (s *session) awaitPools(ctx context.Context, records []*record) error {
 	return s.await(ctx, s.effectTimeout(), func(views []view) *mistake { return judgePools(views, records) })
 }
 
+// deliverTwo lets the records cross on their way. Otherwise, a race would decide whether they do.
 func (s *session) deliverTwo(ctx context.Context) ([]*record, error) {
+	if s.options.Control != nil {
+		defer s.holdAtMost(soloTime)()
+	}
+
 	first, err := s.deliver(ctx, s.at(0), 1)
 	if err != nil {
 		return nil, err
