@@ -43,6 +43,7 @@ func TestPageOfTheRealProgram(t *testing.T) {
 		"- [`send`](#posnet-send)":             2,
 		"- [`status`](#kubectl-posnet-status)": 1,
 		"- `--kubeconfig string`":              1,
+		"- an ed25519 public key":              1,
 	} {
 		if got := strings.Count(text, part); got != want {
 			t.Errorf("the page has %q %d times, want %d", part, got, want)
@@ -121,6 +122,22 @@ posnet send --to dev1
 
 	if got := render(local, plugin); !strings.Contains(got, want) {
 		t.Errorf("got\n%s\nwant it to contain\n%s", got, want)
+	}
+}
+
+func TestCommonFlagIsDescribedOnlyWhereItDiffers(t *testing.T) {
+	local := parseSend(t, localName, sendHelp+"      --dir string  its own meaning\n")
+	for i := range minSharing {
+		other := parseSend(t, localName, sendHelp+"      --dir string  the usual meaning\n")[1]
+		other.path = strings.Repeat("x", i+1)
+		local = append(local, other)
+	}
+
+	got := render(local, []*command{{program: pluginName}})
+	for part, want := range map[string]int{"its own meaning": 1, "the usual meaning": 0, "(#common-flags): `--dir`": minSharing} {
+		if count := strings.Count(got, part); count != want {
+			t.Errorf("the page has %q %d times, want %d:\n%s", part, count, want, got)
+		}
 	}
 }
 

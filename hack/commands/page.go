@@ -1,11 +1,14 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 )
 
+// introduction has apostrophes for the backquotes of Markdown.
 const introduction = `<!-- Written by "make manifests" from the help in internal/cli. -->
 
 # Command reference
@@ -17,7 +20,25 @@ This page contains the help of each command. [Use the commands](../cli.md) expla
 
 Both sections begin with a list of their commands. A command that is the same in both programs is described once, under
 posnet. The flags that [select a cluster and a namespace](#kubectl-posnet) apply to all commands of kubectl posnet.
+
+## Common flags
+
+Most commands share these flags. A command describes one of them again only if it gives it a meaning of its own.
+
+- '--url': the address of a node, as HOST:PORT or a URL. Without it, posnet [selects a node](../cli.md#selecting-a-node).
+- '--dir': the directory in which local networks are stored, by default './.posnet'.
+- '--network': the name or id of a network. You need it only if there are several. The command fails if its node belongs to another network.
+- '-o', '--output': the format of the result, 'json' or 'yaml'.
 `
+
+// commonFlags are those that the introduction describes.
+var commonFlags = []string{"--url string", "--dir string", "--network string", "-o, --output string"}
+
+// minSharing commands must describe a flag in the same words for that to count as its common meaning.
+const minSharing = 5
+
+// accountForms matches the paragraph that each command with an account has in its help.
+var accountForms = regexp.MustCompile(`(?m)^ACCOUNT can be:\n(?:  - .+\n?)+`)
 
 // page writes the reference.
 type page struct {
@@ -25,18 +46,28 @@ type page struct {
 
 	pluginFlags []entry             // of its root, which all its commands inherit
 	shared      map[string]*command // by path: the commands of the plugin that are described under posnet
+	flagUses    map[entry]int       // the number of commands that have a flag with this description
 }
 
 // render returns the page for the commands of both programs. Each list begins with the program itself.
 func render(local, plugin []*command) string {
-	p := &page{pluginFlags: plugin[0].flags, shared: map[string]*command{}}
+	p := &page{pluginFlags: plugin[0].flags, shared: map[string]*command{}, flagUses: map[entry]int{}}
 	for _, c := range plugin {
 		if slices.ContainsFunc(local, func(other *command) bool { return isSameCommand(c, other) }) {
 			p.shared[c.path] = c
 		}
 	}
 
-	p.WriteString(introduction)
+	var forms string
+	for _, c := range slices.Concat(local, plugin) {
+		forms = cmp.Or(forms, accountForms.FindString(c.text))
+		for _, flag := range c.flags {
+			p.flagUses[flag]++
+		}
+	}
+
+	p.WriteString(strings.ReplaceAll(introduction, "'", "`"))
+	p.WriteString("\n## Accounts\n" + textToMarkdown(forms))
 	for _, c := range local {
 		p.writeCommand(c)
 	}
@@ -72,7 +103,7 @@ func (p *page) writeCommand(c *command) {
 		p.WriteString("\n" + codeBlock("text", c.usage))
 	}
 
-	p.WriteString(textToMarkdown(c.text))
+	p.writeText(c.text)
 	p.writeSubcommands(c)
 	if c.examples != "" {
 		p.WriteString("\n**Examples**\n\n" + codeBlock("sh", c.examples))
@@ -89,6 +120,15 @@ func (p *page) writeCommand(c *command) {
 	p.writeFlags("Flags", without(flags, onlyLocal))
 	p.writeFlags("Flags only for "+localName, onlyLocal)
 	p.writeFlags("Flags only for "+pluginName, without(twinFlags, flags))
+}
+
+func (p *page) writeText(text string) {
+	for i, part := range accountForms.Split(text, -1) {
+		if i > 0 {
+			p.WriteString("\nACCOUNT can have [any of these forms](#accounts).\n")
+		}
+		p.WriteString(textToMarkdown(part))
+	}
 }
 
 func (p *page) writeSubcommands(c *command) {
@@ -122,8 +162,18 @@ func (p *page) writeFlags(title string, flags []entry) {
 	}
 
 	fmt.Fprintf(p, "\n**%s**\n\n", title)
+
+	var common []string
 	for _, flag := range flags {
+		if slices.Contains(commonFlags, flag.name) && p.flagUses[flag] >= minSharing {
+			common = append(common, "`"+strings.TrimSuffix(flag.name, " string")+"`")
+			continue
+		}
 		fmt.Fprintf(p, "- `%s`: %s\n", flag.name, inline(flag.description))
+	}
+
+	if len(common) > 0 {
+		fmt.Fprintf(p, "- [common](#common-flags): %s\n", strings.Join(common, ", "))
 	}
 }
 
