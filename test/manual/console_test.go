@@ -22,13 +22,13 @@ var (
 	omission = regexp.MustCompile(`[0-9a-f]*…`)
 )
 
-// TestLineConsole plays the dialogue of line-console.md on the sample classroom.
+// TestLineConsole plays the dialogue of local-networks.md on the sample classroom.
 func TestLineConsole(t *testing.T) {
 	t.Parallel()
 
-	dialogue := consoleDialogue.FindStringSubmatch(readText(t, docsDir+"line-console.md"))
+	dialogue := consoleDialogue.FindStringSubmatch(readText(t, docsDir+"local-networks.md"))
 	if dialogue == nil {
-		t.Fatal("line-console.md has no dialogue with nc")
+		t.Fatal("local-networks.md has no dialogue with nc")
 	}
 
 	classroom, err := manifest.Load(repositoryDir + "config/samples/classroom.yaml")
