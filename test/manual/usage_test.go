@@ -34,8 +34,8 @@ func TestUsage(t *testing.T) {
 	}
 
 	for _, page := range repositoryFiles(t, ".md") {
-		if slices.Contains([]string{"CHANGELOG.md", "releases.md"}, filepath.Base(page)) {
-			continue // they name deprecated flags
+		if filepath.Base(page) == "CHANGELOG.md" {
+			continue // it names removed flags
 		}
 
 		text := readText(t, page)
