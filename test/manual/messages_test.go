@@ -16,7 +16,7 @@ var (
 	codeSpan    = regexp.MustCompile("`([^`]+)`")
 
 	// variablePart matches what a program fills into a message, and the punctuation at which messages are joined.
-	variablePart = regexp.MustCompile(`\S*[\d/]\S*|\b(?:NAME|alice|bob|carol|dave|fair)\b|[:;,()…\n]|  +`)
+	variablePart = regexp.MustCompile(`\S*[\d/]\S*|\b(?:NAME|POSNET_URL|alice|bob|carol|dave|dev|fair)\b|[:;,()…\n]|  +`)
 )
 
 // TestQuotedMessages checks output that takes a broken network or a forged chain to see. Each phrase between its
@@ -24,9 +24,10 @@ var (
 func TestQuotedMessages(t *testing.T) {
 	t.Parallel()
 
-	symptoms := strings.Join(words(symptomCell, readText(t, docsDir+"troubleshooting.md")), "\n")
+	troubleshooting := readText(t, docsDir+"troubleshooting.md")
+	symptoms := strings.Join(words(symptomCell, troubleshooting), "\n")
 	quotes := map[string][]string{
-		"troubleshooting.md": words(codeSpan, symptoms),
+		"troubleshooting.md": append(words(codeSpan, symptoms), words(textBlock, troubleshooting)...),
 		"verify.md":          words(textBlock, readText(t, docsDir+"verify.md")),
 	}
 	printed := programStrings(t)
