@@ -21,10 +21,7 @@ func TestReadmeWithJest(t *testing.T) {
 	t.Parallel()
 	dir := newRunnerDirectory(t)
 
-	_, tests, _ := strings.Cut(read(t, "../../docs/javascript-client.md"), "\n## Tests\n")
-	_, program, _ := strings.Cut(tests, "```js\n")
-	program, _, _ = strings.Cut(program, "```")
-	write(t, dir, "payout.test.cjs", program)
+	write(t, dir, "payout.test.cjs", guideExample(t, "payout.test.cjs"))
 
 	jest.expectPassed(t, mustRun(t, dir, nil, jest.command("payout.test.cjs")...), 1)
 }
