@@ -162,7 +162,7 @@ func (c *checker) archivesExplainGaps(v view) error {
 }
 
 // awaitRest first attends to the archives. One that is added after the others have pruned can be stranded from the
-// start, by the blocks of its earlier time or by those of a peer that is far behind, as docs/node.md states.
+// start, by the blocks of its earlier time or by those of a peer that is far behind, as docs/pruning.md states.
 func (u *user) awaitRest() {
 	u.t.Helper()
 

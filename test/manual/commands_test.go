@@ -79,7 +79,7 @@ func TestCommands(t *testing.T) {
 	t.Parallel()
 
 	pages := map[string]int{
-		"getting-started.md": 8, "teach.md": 1, "break.md": 1, "build.md": 1, "staking.md": 8, "node.md": 6,
+		"getting-started.md": 8, "teach.md": 1, "break.md": 1, "build.md": 1, "staking.md": 8, "node.md": 5, "pruning.md": 3,
 		"cli.md": 4, "accounts.md": 5, "local-networks.md": 2,
 	}
 	for page, least := range pages {
