@@ -4,10 +4,10 @@ package v1alpha1
 const (
 	// ConditionReady is true if the spec of observedGeneration is rolled out and the network
 	// is healthy: all validators are online and have caught up, and their chains match. A
-	// suspended network is ready when all its nodes have stopped.
+	// hibernated network is ready when all its nodes have stopped.
 	ConditionReady = "Ready"
 
-	// ConditionProgressing is true while the operator creates, changes, suspends or resumes
+	// ConditionProgressing is true while the operator creates, changes, hibernates or resumes
 	// the network. When it is false, the reason is Reconciled, or what prevents the change.
 	ConditionProgressing = "Progressing"
 

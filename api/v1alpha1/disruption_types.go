@@ -23,13 +23,14 @@ type Disruption struct {
 
 	// replaceOnDrain lets the operator move nodes with local volumes off a host that is cordoned or drained.
 	// They get empty volumes, one at a time, and fetch the chain. The drain waits for that.
-	// Without this field, the operator's default applies: normally, it moves no node, and a drain waits only for
-	// the last copy of blocks on a local volume. With false, it does not wait for that. It has no effect on a laptop.
+	// If the field is unset, the operator's default applies. Normally, the operator then moves no node, and a drain waits only
+	// for a local volume with the last copy of some blocks. With false, the drain does not wait for such a volume either.
+	// It has no effect on a laptop.
 	// +optional
 	ReplaceOnDrain *bool `json:"replaceOnDrain,omitempty"`
 
-	// podDisruptionBudgets can be set to false, so that evictions never wait, and can pause the chain. By default, a
-	// network has budgets, unless the operator creates none at all. It has no effect on a laptop.
+	// podDisruptionBudgets makes evictions wait if they would pause the chain. With false, they never wait. The default is true,
+	// unless the operator is set up to create no budgets at all. It has no effect on a laptop.
 	// +optional
 	PodDisruptionBudgets *bool `json:"podDisruptionBudgets,omitempty"`
 }

@@ -25,7 +25,7 @@ type PosNetworkStatus struct {
 	ObservedGeneration int64 `json:"observedGeneration"`
 
 	// lastHeartbeatTime is when the operator last confirmed this status. The operator renews it at least every 15 seconds,
-	// unless the network is suspended. After 30 seconds, the status may be outdated.
+	// unless the network is hibernated. After 30 seconds, the status may be outdated.
 	// +optional
 	LastHeartbeatTime *metav1.Time `json:"lastHeartbeatTime,omitempty"`
 
@@ -53,7 +53,7 @@ type PosNetworkStatus struct {
 	// +optional
 	TotalStake int64 `json:"totalStake"`
 
-	// onlineStake is the stake of the validators that are online and have no absence.
+	// onlineStake is the stake of the validators that are online, and neither behind nor silent.
 	// +optional
 	OnlineStake int64 `json:"onlineStake"`
 
@@ -120,15 +120,15 @@ type PosNetworkStatus struct {
 	// +optional
 	Reset *ResetStatus `json:"reset,omitempty"`
 
-	// discardedChains has the first 16 digits of the ids of the last 32 chains that resets have deleted. If a backup brings
-	// one of them back, its old request does not delete it again.
+	// discardedChains lists the last 32 chains that resets have deleted, each by the first 16 digits of its id. If you restore
+	// one of them from a backup, the old request in spec.reset does not delete it again.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=32
 	DiscardedChains []string `json:"discardedChains,omitempty"`
 
-	// accepted describes the last spec that was within the operator's limits. A network from before a limit keeps what
-	// exceeds it, but an edit must not add more.
+	// accepted describes the last spec that was within the operator's limits. If a network already exceeded a limit when the
+	// operator introduced it, the network keeps running, but an edit must not exceed the limit further.
 	// +optional
 	Accepted *AcceptedSpec `json:"accepted,omitempty"`
 }
@@ -163,7 +163,8 @@ type MiningStatus struct {
 	// +kubebuilder:validation:MaxLength=64
 	ID string `json:"id,omitempty"`
 
-	// state is Running until all online nodes have the blocks, and then Succeeded. After an error, it is Failed.
+	// state is the progress of the request. It is Running until all online nodes have the blocks, and then Succeeded.
+	// After an error, it is Failed.
 	// +required
 	State MiningState `json:"state"`
 
@@ -283,7 +284,8 @@ type ValidatorStatus struct {
 	Online bool `json:"online"`
 
 	// starting is true from the time that a change stops or creates the node's pod until the new pod votes and is ready.
-	// An error ends it, and so do ten minutes in which the node replays no block. Meanwhile the network is Progressing.
+	// Meanwhile the network is Progressing. The field also becomes false after an error, or if the node replays no block
+	// for ten minutes.
 	// +optional
 	Starting bool `json:"starting,omitempty"`
 

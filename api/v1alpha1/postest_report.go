@@ -133,7 +133,7 @@ type TestSample struct {
 	// +optional
 	P50 metav1.Duration `json:"p50,omitzero"`
 
-	// p99 is the 99th percentile of the same.
+	// p99 is the 99th percentile of the latencies of which p50 is the median.
 	// +optional
 	P99 metav1.Duration `json:"p99,omitzero"`
 }

@@ -136,8 +136,8 @@ type TestStepStatus struct {
 	// +optional
 	Duration metav1.Duration `json:"duration,omitzero"`
 
-	// extension is added to the step's "for". It is how long wiped nodes took to start, how long the step waited
-	// for the user's command, or with --conformance the time until the last progress.
+	// extension is the time that was added to the step's "for". A step is extended while wiped nodes start, and while it waits
+	// for the user's command. With --conformance, the extension is the time from the step's start to its last progress.
 	// +optional
 	Extension metav1.Duration `json:"extension,omitzero"`
 
@@ -205,7 +205,7 @@ type TestStepStatus struct {
 	// +optional
 	Load *TestLoadStatus `json:"load,omitempty"`
 
-	// latencyByRegion lists each region with a validator, if the test has a load.
+	// latencyByRegion lists the latency of transfers in each region that has a validator, if the test has a load.
 	// +optional
 	// +listType=atomic
 	LatencyByRegion []TestRegionLatency `json:"latencyByRegion,omitempty"`
@@ -221,12 +221,12 @@ type TestRegionLatency struct {
 	// +optional
 	Committed int64 `json:"committed,omitempty"`
 
-	// p50 is the median. Transfers that still wait count with their age, if that raises the value. It is absent if the
+	// p50 is the median latency. Transfers that still wait count with their age, if that raises the value. It is absent if the
 	// region has no transfer.
 	// +optional
 	P50 metav1.Duration `json:"p50,omitzero"`
 
-	// p99 is the 99th percentile of the same.
+	// p99 is the 99th percentile of the latencies of which p50 is the median.
 	// +optional
 	P99 metav1.Duration `json:"p99,omitzero"`
 
@@ -234,7 +234,7 @@ type TestRegionLatency struct {
 	// +optional
 	P50IsLowerBound bool `json:"p50IsLowerBound,omitempty"`
 
-	// p99IsLowerBound is the same for p99.
+	// p99IsLowerBound is true if p99 is the age of a transfer that still waits.
 	// +optional
 	P99IsLowerBound bool `json:"p99IsLowerBound,omitempty"`
 }
@@ -278,7 +278,7 @@ type TestLoadStatus struct {
 	// +optional
 	P50 metav1.Duration `json:"p50,omitzero"`
 
-	// p99 is the 99th percentile of the same.
+	// p99 is the 99th percentile of the latencies of which p50 is the median.
 	// +optional
 	P99 metav1.Duration `json:"p99,omitzero"`
 
@@ -286,7 +286,7 @@ type TestLoadStatus struct {
 	// +optional
 	P50IsLowerBound bool `json:"p50IsLowerBound,omitempty"`
 
-	// p99IsLowerBound is the same for p99.
+	// p99IsLowerBound is true if p99 is the age of a transfer that still waits.
 	// +optional
 	P99IsLowerBound bool `json:"p99IsLowerBound,omitempty"`
 }

@@ -4,7 +4,8 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 // Region is a place, with its round trips to other places.
 type Region struct {
-	// name of the region, a DNS label of at most 24 characters. That of a built-in region overrides some of its round trips.
+	// name of the region, a DNS label of at most 24 characters.
+	// With the name of a built-in region, the entry overrides the round trips that it lists.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=24

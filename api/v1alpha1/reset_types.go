@@ -18,9 +18,9 @@ type Reset struct {
 	Snapshot string `json:"snapshot,omitempty"`
 
 	// afterSnapshot is the name of a PosSnapshot in the same namespace. The reset waits until that snapshot exists and has
-	// saved the chain, so that one commit can contain both. It also waits if the snapshot lacks blocks, and is over a minute
-	// older than the request or over 15 minutes old. After the reset, the ConfigMap with the accounts
-	// outlasts the PosSnapshot.
+	// saved the chain, so that one commit can contain both. If the chain has grown since the snapshot, the reset waits unless that
+	// is recent: saved no earlier than a minute before the request, and within the last 15 minutes.
+	// After the reset, the ConfigMap with the accounts stays even if the PosSnapshot is deleted.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=50
@@ -46,8 +46,8 @@ type ResetStatus struct {
 	// +kubebuilder:validation:MaxLength=64
 	NetworkID string `json:"networkId"`
 
-	// state is Waiting while nothing is deleted, and you can still remove the request. It is Running while the operator
-	// deletes the chain, and then Complete. Ignored means that the id is not one of this network.
+	// state is the progress of the reset. While it is Waiting, nothing is deleted, and you can still remove the request.
+	// It is Running while the operator deletes the chain, and then Complete. Ignored means that the id names no chain of this network.
 	// +required
 	State ResetState `json:"state"`
 

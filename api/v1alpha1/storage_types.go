@@ -6,9 +6,10 @@ import (
 
 // Storage configures the volume of each validator.
 type Storage struct {
-	// size of the volume, at least 64Mi. A node that keeps all blocks uses no more than this, also on a laptop or
-	// on a larger disk. A change restarts no node. An increase expands existing volumes, if their storage
-	// class allows it. Volumes never shrink: a decrease applies to new volumes, and to expansions that
+	// size limits the data of each node that keeps all blocks, also on a laptop or on a larger disk. In a cluster, it is also
+	// the size of the node's volume. It is at least 64Mi. A change restarts no node.
+	// An increase expands existing volumes, if their storage class allows it.
+	// Volumes never shrink: a decrease applies to new volumes, and to expansions that
 	// have failed. A node with a full volume keeps its blocks, and waits for space.
 	// +optional
 	// +kubebuilder:default="10Gi"
@@ -23,7 +24,7 @@ type Storage struct {
 
 	// keepBlocks is the number of newest blocks that each node keeps, or 0 for all. With another value, nodes
 	// delete older blocks for good: their records have no proofs, and the chain cannot be verified from its genesis.
-	// Such a value is at least 1000, so that a node can catch up after some minutes of downtime. After an increase,
+	// Such a value must be at least 1000, so that a node can catch up after some minutes of downtime. After an increase,
 	// a node fetches the older blocks that its peers still have.
 	// +optional
 	// +kubebuilder:default=0

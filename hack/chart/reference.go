@@ -140,8 +140,8 @@ func (l layout) entries(prefix string, s schema) []entry {
 			e.values += ", default " + value
 		}
 
-		// Kubernetes documents the fields of pods, peers and conditions, and a validator's template is that of the network.
-		isOfKubernetes := prefix == "template." || name == "networkPolicyPeers" || name == "conditions"
+		// Kubernetes documents the fields of pods, peers, conditions and resources. A validator's template is that of the network.
+		isOfKubernetes := prefix == "template." || name == "networkPolicyPeers" || name == "conditions" || name == "resources"
 		if summary == "" && !isOfKubernetes && path != "validators[].template" {
 			e.fields = l.entries(path+".", object)
 		}
@@ -171,8 +171,12 @@ var definitionVerb = regexp.MustCompile(`^ (?:is|are) ((?:the|an?|true|false|how
 // actionVerb matches what follows the name of a field in a comment such as "hibernate stops all nodes".
 var actionVerb = regexp.MustCompile(`^ [a-z]{3,}s `)
 
+// wordStart matches the capital letter with which a word begins inside a name such as "logLevel".
+var wordStart = regexp.MustCompile(`[A-Z][a-z]`)
+
 // description returns the comment of a field on one line. A comment begins with the name of its field, which the entry
-// already shows. So the name is left out where the rest reads well without it.
+// already shows. So the name is left out where the rest reads well without it. Where the name is the noun of the
+// description, as in "logLevel of the nodes", it becomes words. In any other sentence, it is marked as code.
 func description(name string, field schema) string {
 	text := strings.Join(strings.Fields(field.Description), " ")
 	if field.Default != nil { // the entry shows it next to the type
@@ -187,8 +191,10 @@ func description(name string, field schema) string {
 		rest = definitionVerb.ReplaceAllString(rest, "$1")
 	case actionVerb.MatchString(rest):
 		rest = strings.TrimSpace(rest)
+	case strings.HasPrefix(rest, " of "):
+		return "The " + strings.ToLower(wordStart.ReplaceAllString(name, " $0")) + rest
 	default:
-		return "The " + text
+		return "`" + name + "`" + rest
 	}
 
 	return strings.ToUpper(rest[:1]) + rest[1:]

@@ -52,7 +52,7 @@ func fieldPaths(prefix string, object apiextensionsv1.JSONSchemaProps) []string 
 		}
 
 		paths = append(paths, path)
-		if name != "template" && name != "networkPolicyPeers" {
+		if name != "template" && name != "networkPolicyPeers" && name != "resources" {
 			paths = append(paths, fieldPaths(path+".", field)...)
 		}
 	}
@@ -65,7 +65,8 @@ func TestReferenceDescriptions(t *testing.T) {
 		"won is the number of blocks.": "The number of blocks.",
 		"hibernate stops all nodes.":   "Stops all nodes.",
 		"image of the nodes.":          "The image of the nodes.",
-		"state is Running at first.":   "The state is Running at first.",
+		"logLevel of the nodes.":       "The log level of the nodes.",
+		"state is Running at first.":   "`state` is Running at first.",
 	} {
 		name, _, _ := strings.Cut(comment, " ")
 		if got := description(name, schema{Description: comment}); got != want {

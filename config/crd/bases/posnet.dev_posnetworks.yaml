@@ -76,11 +76,13 @@ spec:
                 description: api is the client API of the nodes (TCP port 9000).
                 properties:
                   allowedHosts:
-                    description: allowedHosts are the host names that web pages may
-                      use with the API. List both the API's own name, such as that
-                      of an Ingress, and the hosts that serve the pages. IP addresses
-                      and localhost are always allowed. "null" admits local files,
-                      but also every website.
+                    description: allowedHosts lists further host names for the API.
+                      For web pages, list both the API's own name, such as that of
+                      an Ingress, and the hosts that serve the pages. Outside a cluster,
+                      the node checks the name in the requests of all other clients
+                      too, if it listens on loopback or this list is not empty. Clients
+                      can always address it by an IP address or as localhost. "null"
+                      admits pages in local files, but also every website.
                     items:
                       maxLength: 253
                       pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
@@ -306,10 +308,12 @@ spec:
                 properties:
                   interval:
                     default: 3s
-                    description: interval is how often the rule is evaluated, from
-                      10ms to 1h. A change of the pool, or a comparison of idle or
-                      pool.age with a constant, takes effect without waiting for it.
-                      The default is 3s.
+                    description: interval is the longest time between two evaluations
+                      of the rule, from 10ms to 1h. A validator that waits for its
+                      rule also evaluates it about once per second, so only a value
+                      below 1s makes it notice sooner that the rule is true. A change
+                      of the pool, or a comparison of idle or pool.age with a constant,
+                      takes effect at once. The default is 3s.
                     maxLength: 20
                     type: string
                     x-kubernetes-validations:
@@ -445,19 +449,20 @@ spec:
                     minimum: 0
                     type: integer
                   podDisruptionBudgets:
-                    description: podDisruptionBudgets can be set to false, so that
-                      evictions never wait, and can pause the chain. By default, a
-                      network has budgets, unless the operator creates none at all.
-                      It has no effect on a laptop.
+                    description: podDisruptionBudgets makes evictions wait if they
+                      would pause the chain. With false, they never wait. The default
+                      is true, unless the operator is set up to create no budgets
+                      at all. It has no effect on a laptop.
                     type: boolean
                   replaceOnDrain:
-                    description: 'replaceOnDrain lets the operator move nodes with
+                    description: replaceOnDrain lets the operator move nodes with
                       local volumes off a host that is cordoned or drained. They get
                       empty volumes, one at a time, and fetch the chain. The drain
-                      waits for that. Without this field, the operator''s default
-                      applies: normally, it moves no node, and a drain waits only
-                      for the last copy of blocks on a local volume. With false, it
-                      does not wait for that. It has no effect on a laptop.'
+                      waits for that. If the field is unset, the operator's default
+                      applies. Normally, the operator then moves no node, and a drain
+                      waits only for a local volume with the last copy of some blocks.
+                      With false, the drain does not wait for such a volume either.
+                      It has no effect on a laptop.
                     type: boolean
                 type: object
               faucet:
@@ -483,8 +488,9 @@ spec:
               hibernate:
                 default: false
                 description: hibernate stops all nodes and keeps their data. The chain
-                  continues when it is false again. Meanwhile, no pod keeps a cluster
-                  upgrade from destroying local volumes. The default is false.
+                  continues when it is false again. A hibernated network has no pods
+                  that make a drain wait, so a cluster upgrade can destroy its local
+                  volumes. The default is false.
                 type: boolean
               image:
                 description: image of the nodes. The default is the image of the operator.
@@ -657,9 +663,9 @@ spec:
               protocolVersion:
                 description: protocolVersion selects the rules of a new network. The
                   default is 3 with staking, 2 with ledger.maxDataBytes, and otherwise
-                  1. If it is unset, a reset in a cluster waits while an image of
-                  the spec may lack that default. Until a reset, a network keeps its
-                  version, and accepts only the value of status.protocolVersion.
+                  1. A chain keeps its version, so a value other than status.protocolVersion
+                  needs a reset. If the field is unset and the spec names an image,
+                  a reset in a cluster waits if that image may not implement the default.
                 format: int32
                 maximum: 3
                 minimum: 1
@@ -673,7 +679,8 @@ spec:
                   properties:
                     name:
                       description: name of the region, a DNS label of at most 24 characters.
-                        That of a built-in region overrides some of its round trips.
+                        With the name of a built-in region, the entry overrides the
+                        round trips that it lists.
                       maxLength: 24
                       minLength: 1
                       type: string
@@ -712,12 +719,13 @@ spec:
                   It has no effect on a laptop.
                 properties:
                   afterSnapshot:
-                    description: afterSnapshot is the name of a PosSnapshot in the
+                    description: 'afterSnapshot is the name of a PosSnapshot in the
                       same namespace. The reset waits until that snapshot exists and
-                      has saved the chain, so that one commit can contain both. It
-                      also waits if the snapshot lacks blocks, and is over a minute
-                      older than the request or over 15 minutes old. After the reset,
-                      the ConfigMap with the accounts outlasts the PosSnapshot.
+                      has saved the chain, so that one commit can contain both. If
+                      the chain has grown since the snapshot, the reset waits unless
+                      that is recent: saved no earlier than a minute before the request,
+                      and within the last 15 minutes. After the reset, the ConfigMap
+                      with the accounts stays even if the PosSnapshot is deleted.'
                     maxLength: 50
                     minLength: 1
                     type: string
@@ -845,10 +853,10 @@ spec:
                     description: 'keepBlocks is the number of newest blocks that each
                       node keeps, or 0 for all. With another value, nodes delete older
                       blocks for good: their records have no proofs, and the chain
-                      cannot be verified from its genesis. Such a value is at least
-                      1000, so that a node can catch up after some minutes of downtime.
-                      After an increase, a node fetches the older blocks that its
-                      peers still have. The default is 0.'
+                      cannot be verified from its genesis. Such a value must be at
+                      least 1000, so that a node can catch up after some minutes of
+                      downtime. After an increase, a node fetches the older blocks
+                      that its peers still have. The default is 0.'
                     format: int64
                     maximum: 9007199254740991
                     minimum: 0
@@ -862,13 +870,14 @@ spec:
                     - type: integer
                     - type: string
                     default: 10Gi
-                    description: 'size of the volume, at least 64Mi. A node that keeps
-                      all blocks uses no more than this, also on a laptop or on a
-                      larger disk. A change restarts no node. An increase expands
-                      existing volumes, if their storage class allows it. Volumes
-                      never shrink: a decrease applies to new volumes, and to expansions
-                      that have failed. A node with a full volume keeps its blocks,
-                      and waits for space. The default is 10Gi.'
+                    description: 'size limits the data of each node that keeps all
+                      blocks, also on a laptop or on a larger disk. In a cluster,
+                      it is also the size of the node''s volume. It is at least 64Mi.
+                      A change restarts no node. An increase expands existing volumes,
+                      if their storage class allows it. Volumes never shrink: a decrease
+                      applies to new volumes, and to expansions that have failed.
+                      A node with a full volume keeps its blocks, and waits for space.
+                      The default is 10Gi.'
                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
@@ -3931,8 +3940,9 @@ spec:
             properties:
               accepted:
                 description: accepted describes the last spec that was within the
-                  operator's limits. A network from before a limit keeps what exceeds
-                  it, but an edit must not add more.
+                  operator's limits. If a network already exceeded a limit when the
+                  operator introduced it, the network keeps running, but an edit must
+                  not exceed the limit further.
                 properties:
                   memoryBytes:
                     description: memoryBytes estimates how much of the operator's
@@ -4015,9 +4025,10 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               discardedChains:
-                description: discardedChains has the first 16 digits of the ids of
-                  the last 32 chains that resets have deleted. If a backup brings
-                  one of them back, its old request does not delete it again.
+                description: discardedChains lists the last 32 chains that resets
+                  have deleted, each by the first 16 digits of its id. If you restore
+                  one of them from a backup, the old request in spec.reset does not
+                  delete it again.
                 items:
                   type: string
                 maxItems: 32
@@ -4132,7 +4143,7 @@ spec:
               lastHeartbeatTime:
                 description: lastHeartbeatTime is when the operator last confirmed
                   this status. The operator renews it at least every 15 seconds, unless
-                  the network is suspended. After 30 seconds, the status may be outdated.
+                  the network is hibernated. After 30 seconds, the status may be outdated.
                 format: date-time
                 type: string
               mining:
@@ -4154,8 +4165,9 @@ spec:
                     maxLength: 1024
                     type: string
                   state:
-                    description: state is Running until all online nodes have the
-                      blocks, and then Succeeded. After an error, it is Failed.
+                    description: state is the progress of the request. It is Running
+                      until all online nodes have the blocks, and then Succeeded.
+                      After an error, it is Failed.
                     enum:
                     - Running
                     - Succeeded
@@ -4179,8 +4191,8 @@ spec:
                 format: int64
                 type: integer
               onlineStake:
-                description: onlineStake is the stake of the validators that are online
-                  and have no absence.
+                description: onlineStake is the stake of the validators that are online,
+                  and neither behind nor silent.
                 format: int64
                 type: integer
               phase:
@@ -4219,10 +4231,10 @@ spec:
                     maxLength: 64
                     type: string
                   state:
-                    description: state is Waiting while nothing is deleted, and you
-                      can still remove the request. It is Running while the operator
-                      deletes the chain, and then Complete. Ignored means that the
-                      id is not one of this network.
+                    description: state is the progress of the reset. While it is Waiting,
+                      nothing is deleted, and you can still remove the request. It
+                      is Running while the operator deletes the chain, and then Complete.
+                      Ignored means that the id names no chain of this network.
                     enum:
                     - Waiting
                     - Running
@@ -4422,8 +4434,9 @@ spec:
                     starting:
                       description: starting is true from the time that a change stops
                         or creates the node's pod until the new pod votes and is ready.
-                        An error ends it, and so do ten minutes in which the node
-                        replays no block. Meanwhile the network is Progressing.
+                        Meanwhile the network is Progressing. The field also becomes
+                        false after an error, or if the node replays no block for
+                        ten minutes.
                       type: boolean
                     version:
                       description: version of the node's program, as the node last

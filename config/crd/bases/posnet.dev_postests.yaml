@@ -982,10 +982,12 @@ spec:
                               of a transfer that still waits.
                             type: boolean
                           p99:
-                            description: p99 is the 99th percentile of the same.
+                            description: p99 is the 99th percentile of the latencies
+                              of which p50 is the median.
                             type: string
                           p99IsLowerBound:
-                            description: p99IsLowerBound is the same for p99.
+                            description: p99IsLowerBound is true if p99 is the age
+                              of a transfer that still waits.
                             type: boolean
                           rejected:
                             description: rejected counts rejections because of overload.
@@ -1055,10 +1057,11 @@ spec:
                         format: date-time
                         type: string
                       extension:
-                        description: extension is added to the step's "for". It is
-                          how long wiped nodes took to start, how long the step waited
-                          for the user's command, or with --conformance the time until
-                          the last progress.
+                        description: extension is the time that was added to the step's
+                          "for". A step is extended while wiped nodes start, and while
+                          it waits for the user's command. With --conformance, the
+                          extension is the time from the step's start to its last
+                          progress.
                         type: string
                       failedRounds:
                         description: failedRounds is the number of rounds that ended
@@ -1087,8 +1090,8 @@ spec:
                         format: int64
                         type: integer
                       latencyByRegion:
-                        description: latencyByRegion lists each region with a validator,
-                          if the test has a load.
+                        description: latencyByRegion lists the latency of transfers
+                          in each region that has a validator, if the test has a load.
                         items:
                           description: TestRegionLatency is the latency of the load
                             as a client of a region's nodes sees it. It lasts from
@@ -1101,19 +1104,21 @@ spec:
                               format: int64
                               type: integer
                             p50:
-                              description: p50 is the median. Transfers that still
-                                wait count with their age, if that raises the value.
-                                It is absent if the region has no transfer.
+                              description: p50 is the median latency. Transfers that
+                                still wait count with their age, if that raises the
+                                value. It is absent if the region has no transfer.
                               type: string
                             p50IsLowerBound:
                               description: p50IsLowerBound is true if p50 is the age
                                 of a transfer that still waits.
                               type: boolean
                             p99:
-                              description: p99 is the 99th percentile of the same.
+                              description: p99 is the 99th percentile of the latencies
+                                of which p50 is the median.
                               type: string
                             p99IsLowerBound:
-                              description: p99IsLowerBound is the same for p99.
+                              description: p99IsLowerBound is true if p99 is the age
+                                of a transfer that still waits.
                               type: boolean
                             region:
                               description: region is the name of the region.
@@ -1166,10 +1171,12 @@ spec:
                               of a transfer that still waits.
                             type: boolean
                           p99:
-                            description: p99 is the 99th percentile of the same.
+                            description: p99 is the 99th percentile of the latencies
+                              of which p50 is the median.
                             type: string
                           p99IsLowerBound:
-                            description: p99IsLowerBound is the same for p99.
+                            description: p99IsLowerBound is true if p99 is the age
+                              of a transfer that still waits.
                             type: boolean
                           rejected:
                             description: rejected counts rejections because of overload.
@@ -1505,10 +1512,10 @@ spec:
                       format: date-time
                       type: string
                     extension:
-                      description: extension is added to the step's "for". It is how
-                        long wiped nodes took to start, how long the step waited for
-                        the user's command, or with --conformance the time until the
-                        last progress.
+                      description: extension is the time that was added to the step's
+                        "for". A step is extended while wiped nodes start, and while
+                        it waits for the user's command. With --conformance, the extension
+                        is the time from the step's start to its last progress.
                       type: string
                     failedRounds:
                       description: failedRounds is the number of rounds that ended
@@ -1536,8 +1543,8 @@ spec:
                       format: int64
                       type: integer
                     latencyByRegion:
-                      description: latencyByRegion lists each region with a validator,
-                        if the test has a load.
+                      description: latencyByRegion lists the latency of transfers
+                        in each region that has a validator, if the test has a load.
                       items:
                         description: TestRegionLatency is the latency of the load
                           as a client of a region's nodes sees it. It lasts from when
@@ -1550,19 +1557,21 @@ spec:
                             format: int64
                             type: integer
                           p50:
-                            description: p50 is the median. Transfers that still wait
-                              count with their age, if that raises the value. It is
-                              absent if the region has no transfer.
+                            description: p50 is the median latency. Transfers that
+                              still wait count with their age, if that raises the
+                              value. It is absent if the region has no transfer.
                             type: string
                           p50IsLowerBound:
                             description: p50IsLowerBound is true if p50 is the age
                               of a transfer that still waits.
                             type: boolean
                           p99:
-                            description: p99 is the 99th percentile of the same.
+                            description: p99 is the 99th percentile of the latencies
+                              of which p50 is the median.
                             type: string
                           p99IsLowerBound:
-                            description: p99IsLowerBound is the same for p99.
+                            description: p99IsLowerBound is true if p99 is the age
+                              of a transfer that still waits.
                             type: boolean
                           region:
                             description: region is the name of the region.
@@ -1613,10 +1622,12 @@ spec:
                             a transfer that still waits.
                           type: boolean
                         p99:
-                          description: p99 is the 99th percentile of the same.
+                          description: p99 is the 99th percentile of the latencies
+                            of which p50 is the median.
                           type: string
                         p99IsLowerBound:
-                          description: p99IsLowerBound is the same for p99.
+                          description: p99IsLowerBound is true if p99 is the age of
+                            a transfer that still waits.
                           type: boolean
                         rejected:
                           description: rejected counts rejections because of overload.
@@ -1769,7 +1780,8 @@ spec:
                         highest of their medians.
                       type: string
                     p99:
-                      description: p99 is the 99th percentile of the same.
+                      description: p99 is the 99th percentile of the latencies of
+                        which p50 is the median.
                       type: string
                     time:
                       description: time is the end of the period.
