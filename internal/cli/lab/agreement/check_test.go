@@ -102,6 +102,7 @@ func TestOneMistakeFailsOneRequirement(t *testing.T) {
 		losesRecords: {"+++-bbb", "has accepted"},
 		repeats:      {"+++-+++", "more than once"},
 		neverCleans:  {"+++-+++", "#1"},
+		rebuilds:     {"+++-bbb", "keeps"},
 		ignoresTime:  {"+++-+++", "#"},
 		ignoresOld:   {"+++-+++", "#"},
 		failsBatches: {"+++-+++", "500"},

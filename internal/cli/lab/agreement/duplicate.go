@@ -38,15 +38,21 @@ func (l *ledger) findDuplicate(views []view) *mistake {
 	return nil
 }
 
-// withoutDuplicates returns a pool without the records that its chain already has.
+// withoutDuplicates returns a pool without the records that its chain already has, unless they are enough for a block. Such a server is
+// not at rest, and a race would decide what a step sees between two runs of its builder.
 func withoutDuplicates(v view) []dialogue.Item {
 	packed := v.packed()
 
-	return slices.DeleteFunc(v.pool, func(item dialogue.Item) bool {
+	rest := slices.DeleteFunc(slices.Clone(v.pool), func(item dialogue.Item) bool {
 		return slices.ContainsFunc(packed, func(other dialogue.Item) bool {
 			return receiverOf(other) == receiverOf(item) && reflect.DeepEqual(other["t"], item["t"])
 		})
 	})
+
+	if len(v.pool)-len(rest) >= blockSize {
+		return v.pool
+	}
+	return rest
 }
 
 // noteDuplicate reports whether the latest views have the first duplicate of the check.

@@ -44,6 +44,7 @@ const (
 	ignoresOld   defect = "the chain is searched for a record without its time"
 	stale        defect = "a late record is not compared with the chain"
 	neverCleans  defect = "a pool shows a record of the chain"
+	rebuilds     defect = "old blocks return to the pool again and again"
 	eager        defect = "a restarted server builds before it has the chain"
 	emptiesPools defect = "all servers copy the pool of a restarted one"
 	fragile      defect = "a failed handshake is not repeated"
@@ -238,6 +239,9 @@ func (m *model) respond(index int, text string) (any, error) {
 	switch request.Op {
 	case "pool":
 		pool := append([]modelRecord{}, s.pool...)
+		if m.defect == rebuilds && len(s.chain) > 1 {
+			pool = append(pool, s.chain[0]...)
+		}
 		if m.defect == flaky {
 			pool = pool[:0]
 		}

@@ -100,7 +100,9 @@ func (s *session) settle(ctx context.Context) error {
 	err := s.awaitSettled(ctx)
 
 	// A duplicate in a pool can have been the only obstacle. From now on, the views omit those.
-	if isFirst := s.noteDuplicate(); isFirst && err != nil {
+	isFirst := s.noteDuplicate()
+	isInPool := slices.ContainsFunc(s.views, func(v view) bool { return len(withoutDuplicates(v)) < len(v.pool) })
+	if err != nil && isFirst && isInPool {
 		return s.awaitSettled(ctx)
 	}
 	return err
