@@ -423,7 +423,7 @@ func TestNewStorageClassWarns(t *testing.T) {
 	n.Spec.Hibernate = true
 	for _, isOn := range []bool{false, true} {
 		n.Spec.Disruption.ReplaceOnDrain = &isOn
-		if err := c.Update(t.Context(), n); err != nil || strings.Contains(warnings.String(), "suspended") != isOn {
+		if err := c.Update(t.Context(), n); err != nil || strings.Contains(warnings.String(), "hibernated") != isOn {
 			t.Errorf("with replaceOnDrain %t, got the warnings %q and the error %v", isOn, warnings.String(), err)
 		}
 	}

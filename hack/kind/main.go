@@ -102,7 +102,7 @@ To access its API, run:
   http://localhost:9000           the web page
   ws://localhost:9000/ws          the client API: go run ./cmd/posnet status
 
-Before you drain a host of this cluster, suspend the network, because its disruption
+Before you drain a host of this cluster, hibernate the network, because its disruption
 budgets keep two thirds of the stake running:
 
   kubectl patch posnet quickstart --type merge -p '{"spec":{"hibernate":true}}'

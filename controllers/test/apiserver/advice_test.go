@@ -170,7 +170,7 @@ func TestAdviceOfFork(t *testing.T) {
 	r.awaitCondition("beta", v1alpha1.ConditionReady, "True Hibernated")
 	r.assertContains(r.follow(r.run("logs beta", usage.ExitFailed), `has no pods: see (.*)`), string(r.get("beta").Status.Phase))
 
-	r.run("restart beta", usage.ExitFailed, "is paused or suspended: set spec.paused and spec.hibernate to false")
+	r.run("restart beta", usage.ExitFailed, "is paused or hibernated: set spec.paused and spec.hibernate to false")
 	r.run("replace beta dave", usage.ExitFailed, "would not start again: set spec.paused and spec.hibernate to false")
 	r.run("fault delay 10ms --network beta", usage.ExitFailed, "is paused or hibernated: set spec.paused and spec.hibernate to false")
 	r.edit("beta", func(spec *v1alpha1.PosNetworkSpec) { spec.Hibernate = false })

@@ -11,7 +11,7 @@ import (
 	"github.com/posnet/posnet/controllers/resources"
 )
 
-// loseVolumes deletes claims while the network is suspended, and resumes it.
+// loseVolumes deletes claims while the network is hibernated, and resumes it.
 func (r *testEnv) loseVolumes(network string, validators ...string) {
 	r.t.Helper()
 

@@ -112,7 +112,7 @@ func TestHibernate(t *testing.T) {
 	r.awaitReady("alpha")
 	objects := r.listObjects("alpha")
 	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Hibernate = true })
-	n := r.await("alpha", "the network is suspended", func(n *v1alpha1.PosNetwork) bool {
+	n := r.await("alpha", "the network is hibernated", func(n *v1alpha1.PosNetwork) bool {
 		return n.Status.ObservedGeneration == n.Generation && n.Status.Phase == v1alpha1.PhaseHibernated && hasCondition(n, v1alpha1.ConditionReady, "True Hibernated")
 	})
 	if pods := r.pods("alpha"); len(pods) != 0 {

@@ -81,7 +81,7 @@ func markUnknown(networks []v1alpha1.PosNetwork, stale freshness.StaleError, tit
 // checkRestart returns an error if the operator would not restart the validators of a network.
 func checkRestart(n *v1alpha1.PosNetwork) error {
 	if n.Spec.Paused || n.Spec.Hibernate {
-		return fmt.Errorf("not restarted: network %s is paused or suspended: set spec.paused and spec.hibernate to false", n.Name)
+		return fmt.Errorf("not restarted: network %s is paused or hibernated: set spec.paused and spec.hibernate to false", n.Name)
 	}
 	return nil
 }

@@ -38,7 +38,7 @@ func newCheckpointSave() *cobra.Command {
 Faults, and records that wait for a block, are not saved. Without NAME, the
 command chooses a name.
 
-Nodes that never rest between blocks are suspended briefly. On Windows and in the
+Nodes that never rest between blocks are frozen briefly. On Windows and in the
 container image, they restart instead, and drop the records that wait.`,
 		Example:           `  posnet checkpoint save prepared`,
 		Args:              checkpointArgs("[NAME]"),

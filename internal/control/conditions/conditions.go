@@ -69,9 +69,9 @@ func ready(e *evaluation) metav1.Condition {
 	case staking != nil:
 		return conditionFalse(staking.Reason, "%s", staking.Message)
 	case e.Hibernated && e.ReplacesOnDrain:
-		return conditionTrue("Hibernated", "the network is suspended: no node runs, so no drain waits for its volumes")
+		return conditionTrue("Hibernated", "the network is hibernated: no node runs, so no drain waits for its volumes")
 	case e.Hibernated:
-		return conditionTrue("Hibernated", "the network is suspended: no node runs, and posnet deletes no data")
+		return conditionTrue("Hibernated", "the network is hibernated: no node runs, and posnet deletes no data")
 	}
 	return conditionTrue("AllReady", "%s, and their chains match%s", e.onlineStakeMessage(), e.delayedStakesClause())
 }
@@ -206,7 +206,7 @@ func degraded(e *evaluation) metav1.Condition {
 	}
 	switch {
 	case e.Hibernated && len(e.Issues) == 0:
-		return conditionFalse("Hibernated", "the network is suspended")
+		return conditionFalse("Hibernated", "the network is hibernated")
 	case e.Hibernated:
 		return conditionTrue(reason, "%s", joinMessages(e.Issues))
 	case reason == "":
@@ -254,7 +254,7 @@ const ReasonQuorumOnline = "QuorumOnline"
 func quorumLost(e *evaluation) metav1.Condition {
 	switch {
 	case e.Hibernated:
-		return conditionFalse("Hibernated", "the network is suspended")
+		return conditionFalse("Hibernated", "the network is hibernated")
 	case e.isQuorum(e.onlineStake) && e.staysHalted:
 		return conditionTrue("InsufficientStake", "the validators that are online lack the newest blocks: the chain is halted")
 	case e.isQuorum(e.onlineStake):

@@ -93,7 +93,7 @@ func stakeConcentrated(e *evaluation) metav1.Condition {
 	zones := e.spreadBy(func(n *Node) string { return n.Zone })
 
 	// With replaceOnDrain, the condition DrainBlocked says what a drain waits for.
-	singleHostDrain := ". If its drain waits, and the host keeps its disks, suspend the network with spec.hibernate"
+	singleHostDrain := ". If its drain waits, and the host keeps its disks, hibernate the network with spec.hibernate"
 	criticalHostDrain := ". Its drain waits if spec.disruption.allowQuorumLoss is false"
 	if e.ReplacesOnDrain {
 		singleHostDrain, criticalHostDrain = "", ""

@@ -40,7 +40,7 @@ func TestStakeConcentratedWithFullNode(t *testing.T) {
 		o.Nodes[i].Host = "x"
 	}
 	const want = "True SingleNode: all validators run on one host: x with 160 of 160 stake (a, b, c). " +
-		"If its drain waits, and the host keeps its disks, suspend the network with spec.hibernate"
+		"If its drain waits, and the host keeps its disks, hibernate the network with spec.hibernate"
 	if got := formatConditions(conditions.Status(o, v1alpha1.PosNetworkStatus{}))[v1alpha1.ConditionStakeConcentrated]; got != want {
 		t.Errorf("got %s\nwant %s", got, want)
 	}

@@ -181,7 +181,7 @@ func validatorJailed(e *evaluation) metav1.Condition {
 
 	switch {
 	case e.Hibernated:
-		return conditionFalse("Hibernated", "the network is suspended")
+		return conditionFalse("Hibernated", "the network is hibernated")
 	case len(terms) == 0:
 		return conditionFalse("NoneJailed", "no validator is jailed")
 	}
@@ -194,7 +194,7 @@ func validatorBanned(e *evaluation) metav1.Condition {
 
 	switch {
 	case e.Hibernated:
-		return conditionFalse("Hibernated", "the network is suspended")
+		return conditionFalse("Hibernated", "the network is hibernated")
 	case len(banned) == 0:
 		return conditionFalse("NoneBanned", "no validator is banned")
 	case last >= 0:

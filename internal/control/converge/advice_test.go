@@ -11,7 +11,7 @@ import (
 func TestAdviceOnDrainOfOnlyHost(t *testing.T) {
 	l := newLoop(9, 9)
 	l.drain("xx", "a")
-	outcome{progress: "if the host keeps its disks, suspend the network with spec.hibernate"}.check(t, l.step())
+	outcome{progress: "if the host keeps its disks, hibernate the network with spec.hibernate"}.check(t, l.step())
 
 	l.Spec.Hibernate = true
 	outcome{stop: "a b"}.check(t, l.step())

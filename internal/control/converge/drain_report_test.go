@@ -134,7 +134,7 @@ func TestReplaceOnDrainWarnings(t *testing.T) {
 		"just under a third": {firstStake: 14, hasBudgets: true},
 		"a third":            {firstStake: 15, hasBudgets: true, want: "cannot move a,"},
 		"no budgets":         {want: "podDisruptionBudgets"},
-		"a suspension":       {spec: v1alpha1.PosNetworkSpec{Hibernate: true}, hasBudgets: true, want: "suspended"},
+		"a suspension":       {spec: v1alpha1.PosNetworkSpec{Hibernate: true}, hasBudgets: true, want: "hibernated"},
 		"a pause":            {spec: v1alpha1.PosNetworkSpec{Paused: true}, hasBudgets: true, want: "paused"},
 	} {
 		tt.spec.Validators = []v1alpha1.Validator{

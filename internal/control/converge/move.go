@@ -83,7 +83,7 @@ func (m *moves) add(v Validator, f Forecast, a *Actions) {
 
 	switch {
 	case s.isHibernating():
-		a.warnOfVolume(v, obstacle{cause: "the network is suspended", remedy: adviseUncordon(v.host()) + ", and set spec.hibernate to false"})
+		a.warnOfVolume(v, obstacle{cause: "the network is hibernated", remedy: adviseUncordon(v.host()) + ", and set spec.hibernate to false"})
 	case lastCopy != nil:
 		m.queue = append(m.queue, v.Name)
 		if isUnheld := !v.Placement.Pod.IsScheduled && !v.Placement.IsKeyLocked; isUnheld { // the drain can end before the copy exists

@@ -20,7 +20,7 @@ func ReplaceOnDrainWarnings(spec *v1alpha1.PosNetworkSpec, hasBudgets bool) (war
 		warn("needs podDisruptionBudgets: without them, %s does not wait for a move", loss)
 	}
 	if spec.Hibernate {
-		warn("does not protect a suspended network: %s loses its chain", loss)
+		warn("does not protect a hibernated network: %s loses its chain", loss)
 	}
 	if spec.Paused {
 		warn("moves no node of a paused network: %s loses volumes", loss)

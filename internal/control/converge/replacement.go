@@ -64,7 +64,7 @@ func (r Replacement) checkNetwork() error {
 
 	switch {
 	case n.Spec.Paused || n.Spec.Hibernate:
-		return fmt.Errorf("network %s is paused or suspended, so that the validator would not start again: "+
+		return fmt.Errorf("network %s is paused or hibernated, so that the validator would not start again: "+
 			"set spec.paused and spec.hibernate to false", n.Name)
 	case n.Status.ObservedGeneration != n.Generation:
 		return errors.New("the operator has not reported on the newest manifest: check that it runs, and try again")

@@ -111,8 +111,8 @@ func TestReplacementIsRefusedIfItCannotHelp(t *testing.T) {
 		change func(*votingNetwork)
 		want   string
 	}{
-		"a pause":                 {func(n *votingNetwork) { n.Spec.Paused = true }, "is paused or suspended"},
-		"a hibernation":           {func(n *votingNetwork) { n.Spec.Hibernate = true }, "is paused or suspended"},
+		"a pause":                 {func(n *votingNetwork) { n.Spec.Paused = true }, "is paused or hibernated"},
+		"a hibernation":           {func(n *votingNetwork) { n.Spec.Hibernate = true }, "is paused or hibernated"},
 		"an outdated status":      {func(n *votingNetwork) { n.Generation++ }, "has not reported on the newest manifest"},
 		"an invalid spec":         {stall(metav1.ConditionTrue, conditions.ReasonInvalidSpec), "a could not start again: the cause"},
 		"an unsupported protocol": {stall(metav1.ConditionTrue, conditions.ReasonUnsupportedProtocol), "the cause"},
