@@ -46,7 +46,7 @@ const upExamples = `  # run a network
   posnet up --sample staking
 
   # run tests against a new chain
-  posnet up --reset -- go test -count=1 ./...
+  posnet up --reset -- go test -count=1 -p 1 ./...
 
   # get the same winners and rewards in each run
   posnet up --reset --seed 7 --sample staking --spec 'builder: {when: manual}'

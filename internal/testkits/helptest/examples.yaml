@@ -62,8 +62,8 @@ sessions:
         until: posnet send --network dev --from dev0 --to dev1 1
         effect: "! posnet status"
       - setup: printf '#!/bin/sh\necho "$*"; posnet balance dev1; posnet mint dev1 1' >bin/go; chmod +x bin/go
-        run: posnet up --reset -- go test -count=1 ./...
-        prints: "^test -count=1 ./...\n1000000$"
+        run: posnet up --reset -- go test -count=1 -p 1 ./...
+        prints: "^test -count=1 -p 1 ./...\n1000000$"
       - run: posnet up --detach
         effect: posnet status --url 127.0.0.1:9000
       - run: posnet up --dir other --api-port 0 --p2p-port 0 --console-port 0 --metrics-port 0
