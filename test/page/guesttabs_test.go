@@ -68,7 +68,7 @@ func TestTabsThatEnterTogetherMakeOneGuest(t *testing.T) {
 	second.singleClick(second.locate("Enter the draw"))
 	second.awaitText(ownGuest)
 	first.must(`sendJoin()`, nil)
-	first.await("the first tab has its response", `!document.querySelector("main form button").disabled`)
+	first.await("the first tab has its response", `document.querySelector("main form button").ariaBusy === "false"`)
 
 	d.play(5)
 	d.awaitGuests(1)

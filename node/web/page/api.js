@@ -7,6 +7,7 @@ import { fetchJSON, node } from "./live.js";
 import { httpPrograms, websocketPrograms } from "./programs.js";
 import { t } from "./text.js";
 import { Card, CopyButton, Pending, html, useNode } from "./ui.js";
+import { WaitButton } from "./waitbutton.js";
 
 /** Reads the operations from the node's schemas: those of HTTP in their order, then those of the websocket alone. */
 async function loadOperations() {
@@ -94,6 +95,7 @@ function Request({ op, fields, needsConnection, example }) {
   const form = useRef(null);
   const [formError, setFormError] = useState(null);
   const [response, setResponse] = useState(null);
+  const [isWaiting, setWaiting] = useState(false);
 
   const stopReceiving = useRef(() => {});
   useEffect(() => () => stopReceiving.current(), []);
@@ -115,7 +117,13 @@ function Request({ op, fields, needsConnection, example }) {
 
     const send = needsConnection ? streamRequest : postRequest;
     stopReceiving.current();
-    stopReceiving.current = send(request, (text, failed) => setResponse({ failed, text: responseText(text) }));
+    setResponse(null);
+    setWaiting(true);
+
+    stopReceiving.current = send(request, (text, failed) => {
+      setResponse({ failed, text: responseText(text) });
+      setWaiting(false);
+    });
   };
 
   const readProgram = (write) => {
@@ -131,7 +139,7 @@ function Request({ op, fields, needsConnection, example }) {
         <label key=${a.name} class=${a.type === "string" || a.name === "pool" ? "long" : ""}>
           <code>${a.name}</code><${Control} ...${a} value=${example[a.name]} />
         </label>`)}
-      <button class="button primary" disabled=${!node.value}>${t("send")}</button>
+      <${WaitButton} isPrimary isWaiting=${isWaiting} disabled=${!node.value}>${t("send")}<//>
     </form>
     <p class="copies">
       ${t("copyAs")}

@@ -1,8 +1,9 @@
 // The part of the wallet that stakes tokens.
 import { useState } from "./vendor.js";
-import { staking, stale, status } from "./live.js";
+import { staking, status } from "./live.js";
 import { Awaited, Message, isEpochWaiting } from "./notice.js";
-import { ensureKey, messages, pay, signing } from "./payments.js";
+import { PayButton, Unconfirmed } from "./paybutton.js";
+import { ensureKey, messages, pay } from "./payments.js";
 import { clean, number, t } from "./text.js";
 import { Card, Participant, html } from "./ui.js";
 
@@ -45,9 +46,8 @@ export function StakeForm({ balance }) {
         <label>
           ${t("amount")}<input name="stake" type="number" inputmode="numeric" min="1" max=${balance} required />
         </label>
-        <button class="button primary" disabled=${stale.value || signing.value.stake || !balance}>
-          ${t(signing.value.stake ? "sending" : "doDelegate")}
-        </button>
+        <${PayButton} place="stake" isPrimary disabled=${!balance}>${t("doDelegate")}<//>
+        <${Unconfirmed} place="stake" />
       </form>
       <${Message} value=${messages.value.stake} />
     <//>`;
@@ -101,9 +101,8 @@ function ExitForm({ validator, available }) {
       <label class="filter">
         <input name="all" type="checkbox" checked=${isAll} onChange=${() => setAll(!isAll)} />${t("chooseAll")}
       </label>
-      <button class="button" disabled=${stale.value || signing.value[validator]}>
-        ${t(signing.value[validator] ? "sending" : "doUndelegate")}
-      </button>
+      <${PayButton} place=${validator}>${t("doUndelegate")}<//>
+      <${Unconfirmed} place=${validator} />
     </form>
     <${Message} value=${messages.value[validator]} />`;
 }

@@ -20,7 +20,8 @@ export const guest = computed(() => saved.value.lease);
 export const lastBalance = computed(() => saved.value.balance);
 /** Whether the node has confirmed the lease over the current connection. */
 export const confirmed = computed(() => confirmedToken.value === guest.value?.token);
-export const entering = signal(false);
+/** Whether the node has yet to respond to the form: to an entry, or to a new heart rate. */
+export const isFormWaiting = signal(false);
 export const guestMessage = signal(/** @type {unknown} */ (""));
 
 /** @param {Lease | null} lease */
@@ -56,7 +57,7 @@ function refusalOf(error) {
  * @param {number} bpm
  */
 export async function enter(balance, bpm) {
-  entering.value = true;
+  isFormWaiting.value = true;
   guestMessage.value = "";
 
   let client;
@@ -69,7 +70,7 @@ export async function enter(balance, bpm) {
     guestMessage.value = refusalOf(error);
   } finally {
     client?.close();
-    entering.value = false;
+    isFormWaiting.value = false;
   }
 }
 
@@ -77,10 +78,19 @@ export async function enter(balance, bpm) {
  * Sets a new heart rate, or leaves. Without a connection, this happens when there is one again.
  * @param {{ bpm: number } | { leaving: true }} wish
  */
-export function change(wish) {
+function change(wish) {
   if (guest.value) setGuest({ ...guest.value, ...wish });
   return renew();
 }
+
+/** @param {number} bpm */
+export async function changeBpm(bpm) {
+  isFormWaiting.value = true;
+  await change({ bpm });
+  isFormWaiting.value = false;
+}
+
+export const leave = () => change({ leaving: true });
 
 /** The token of a lease whose last renewal has hit a limit. */
 let limitedToken = "";

@@ -1,11 +1,12 @@
 // The view Join: guests take part in the draw from a phone.
-import { change, confirmed, enter, entering, guest, guestMessage, lastBalance } from "./guest.js";
+import { changeBpm, confirmed, enter, guest, guestMessage, isFormWaiting, lastBalance, leave } from "./guest.js";
 import { blocks, fairness, head, second, stale, status } from "./live.js";
 import { guestColor, guestName } from "./names.js";
 import { Message } from "./notice.js";
 import { Strip } from "./strip.js";
 import { number, percent, t } from "./text.js";
-import { Card, Chart, StakeBar, focusCard, html, useNode } from "./ui.js";
+import { Card, Chart, StakeBar, html, useNode } from "./ui.js";
+import { WaitButton } from "./waitbutton.js";
 
 /** @import { Lease } from "./guest.js" */
 /** @typedef {{ key: string, name: string, weight: number, host?: string }} Participant */
@@ -16,9 +17,8 @@ function submit(event) {
 
   const form = event.currentTarget;
   const bpm = Number(form.bpm.value);
-  focusCard(form);
 
-  return guest.value ? change({ bpm }) : enter(Number(form.balance.value), bpm);
+  return guest.value ? changeBpm(bpm) : enter(Number(form.balance.value), bpm);
 }
 
 /** @param {{ name: string }} props */
@@ -44,11 +44,12 @@ export function Join() {
       <form class="fields" onSubmit=${submit}>
         ${!own && html`<${Field} name="balance" min="1" max=${most} defaultValue=${balance} />`}
         <${Field} key=${`bpm ${own?.bpm}`} name="bpm" min="0" max="1000000" defaultValue=${own?.bpm ?? 72} />
-        <button class="button primary" disabled=${entering.value || stale.value}>
-          ${t(entering.value ? "entering" : own ? "changeBpm" : "enterDraw")}
-        </button>
+        <${WaitButton} isPrimary isWaiting=${isFormWaiting.value} waitingText=${t(own ? "sending" : "entering")}
+          disabled=${stale.value}>
+          ${t(own ? "changeBpm" : "enterDraw")}
+        <//>
         ${own && html`
-          <button type="button" class="button" onClick=${() => change({ leaving: true })}>${t("leave")}</button>`}
+          <${WaitButton} isWaiting=${own.leaving} waitingText=${t("leaving")} onClick=${leave}>${t("leave")}<//>`}
       </form>
       <${Message} value=${guestMessage.value} />
       <p>${own ? t("leaseRules") : t("guestRules", { guests: number(params.maxGuests), balance: number(most) })}</p>

@@ -5,13 +5,12 @@
 // record again. The tab that made a payment does that by itself, also after a reload. Other tabs only watch, until the
 // user asks them to send it.
 import { computed, signal } from "./vendor.js";
-import { Network, RejectedError, createKey, keyOf } from "./client.js";
+import { GENESIS, Network, RejectedError, createKey, keyOf } from "./client.js";
 import { hasStatus } from "./failover.js";
 import { historyId, historyOf, node, second, status } from "./live.js";
 import { addPayment, finishPayment, storedPayments } from "./paymentlist.js";
 import { stored } from "./storage.js";
 import { t } from "./text.js";
-import { focusCard } from "./ui.js";
 
 /** @import { Client, Outcome, Pending, SendOptions } from "./client.js" */
 /**
@@ -40,8 +39,8 @@ addEventListener("storage", (event) => {
 
 /** Texts and errors by their place: the name of a form, or "wallet" for those without one. */
 export const messages = signal(/** @type {Record<string, unknown>} */ ({}));
-/** The places with a payment that is not in the list yet. While the node hangs, another click would pay twice. */
-export const signing = signal(/** @type {Record<string, boolean>} */ ({}));
+/** The places with a payment to which the node has not responded. While it hangs, another click would pay twice. */
+export const waiting = signal(/** @type {Record<string, boolean>} */ ({}));
 
 /** @type {(place: string, value: unknown) => void} */
 export const showMessage = (place, value) => {
@@ -49,8 +48,8 @@ export const showMessage = (place, value) => {
 };
 
 /** @type {(place: string, value: boolean) => void} */
-const setSigning = (place, value) => {
-  signing.value = { ...signing.value, [place]: value };
+const setWaiting = (place, value) => {
+  waiting.value = { ...waiting.value, [place]: value };
 };
 
 /** Returns the key of the wallet, and creates it unless this or another tab has done so. */
@@ -97,6 +96,19 @@ export const payments = computed(() => paymentsOfNetwork.value
   .filter((p) => !predatesRevert(p) || p.state === "committed")
   .filter((p, i) => i < shownPayments || isOpen(p)));
 
+/** @param {Pending["record"]} record */
+function placeOf(record) {
+  if ("receiver" in record) return record.sender === GENESIS ? "wallet" : "send";
+  return record.type === "undelegate" ? record.validator : "stake";
+}
+
+/**
+ * Returns the records of a place that are not final, the oldest first.
+ * @param {string} place
+ */
+export const openRecords = (place) =>
+  payments.value.filter(isOpen).map((p) => p.pending.record).filter((record) => placeOf(record) === place).reverse();
+
 const network = new Network(undefined, { timeout: Infinity });
 /** @type {Set<string>} The ids of the records that network follows. */
 const followed = new Set();
@@ -136,6 +148,13 @@ export async function pay(send, place, form) {
   /** @type {Pending | undefined} */
   let signed;
 
+  // The place is free for the next payment long before this one ends.
+  let isWaiting = true;
+  const endWait = () => {
+    if (isWaiting) setWaiting(place, false);
+    isWaiting = false;
+  };
+
   /** @type {SendOptions} */
   const options = {
     onpending(pending) {
@@ -145,24 +164,24 @@ export async function pay(send, place, form) {
       followed.add(pending.id);
       addPayment(pending);
       report(pending, { state: "sending" });
-
       form?.reset();
-      setSigning(place, false);
     },
-    onprogress: (progress) => signed && report(signed, progress),
+    onprogress(progress) {
+      if (signed) report(signed, progress);
+      endWait();
+    },
   };
 
-  if (form) focusCard(form);
   showMessage(place, "");
-  setSigning(place, true);
+  setWaiting(place, true);
 
   let outcome = await send(network, options).catch((error) => {
     if (!signed) showMessage(place, error);
   });
 
-  if (!signed) setSigning(place, false);
-  else if (outcome?.id === signed.id) report(signed, outcome);
-  else outcome = await resume(signed); // the client has given up this record, and wanted to sign another
+  endWait();
+  if (signed && outcome?.id === signed.id) report(signed, outcome);
+  else if (signed) outcome = await resume(signed); // the client has given up this record, and wanted to sign another
 
   if (outcome?.state === "dropped") showMessage(place, dropError(outcome.reason));
 }

@@ -8,6 +8,7 @@ import {
   Card, Copy, Hash, Participant, Pending, Progress, Summary, Verdict, accountName, download, explain, html, kindOf,
   useNode,
 } from "./ui.js";
+import { WaitButton } from "./waitbutton.js";
 
 /** @import { FieldName, Fields } from "./records.js" */
 
@@ -94,12 +95,23 @@ function Details({ record }) {
 /** @param {{id: string, height: number}} props */
 function Proof({ id, height }) {
   const [error, setError] = useState(null);
+  const [isWaiting, setWaiting] = useState(false);
   const file = `proof-${id.slice(0, 8)}.json`;
-  const save = () => node.value?.proofFile(id).then((text) => download(file, text), setError);
+
+  const save = async () => {
+    setError(null);
+    setWaiting(true);
+    await node.value?.proofFile(id).then((text) => download(file, text), setError);
+    setWaiting(false);
+  };
 
   return html`
     <p>${t("finalIn")} ${blockLink(height)}</p>
-    <p><button class="button" disabled=${!node.value} onClick=${save}>${t("downloadProof")}</button></p>
+    <p>
+      <${WaitButton} isWaiting=${isWaiting} waitingText=${t("checking")} disabled=${!node.value} onClick=${save}>
+        ${t("downloadProof")}
+      <//>
+    </p>
     <p>${t("proofHelp")} <code>posnet proof --check ${file} --network ${status.value?.networkId ?? "ID"}</code></p>
     ${error && html`<${Pending} error=${error} />`}`;
 }

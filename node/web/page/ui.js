@@ -118,13 +118,6 @@ export const Card = ({ title, lead, children, action, kind }) => html`
     ${children}
   </section>`;
 
-/** Moves the focus to the card of a form. Sending disables the form's button, which would drop the focus. */
-export function focusCard(form) {
-  const card = form.closest(".card");
-  card.tabIndex = -1;
-  card.focus({ preventScroll: true });
-}
-
 export const Who = ({ id, name, strong }) => html`
   <span class=${strong ? "who strong" : "who"}><i class=${`dot ${colorOf(id)}`} aria-hidden="true"></i><bdi>${clean(name ?? validatorName(id) ?? short(id))}</bdi></span>`;
 

@@ -6,7 +6,8 @@ import { NextBlock } from "./home.js";
 import { tokens } from "./layout.js";
 import { staking, stale, status } from "./live.js";
 import { Message } from "./notice.js";
-import { ensureKey, key, messages, pay, payments, resume, showMessage, signing } from "./payments.js";
+import { PayButton, Unconfirmed, amountOf } from "./paybutton.js";
+import { ensureKey, key, messages, pay, payments, resume, showMessage } from "./payments.js";
 import { isProjector } from "./projector.js";
 import { Delegations, StakeForm } from "./delegations.js";
 import { clean, number, short, t } from "./text.js";
@@ -46,7 +47,7 @@ export function GetTokens({ view }) {
   };
 
   return status.value?.params.faucet && html`
-    <button type="button" class="button primary" disabled=${stale.value} onClick=${request}>${t("getTokens")}</button>
+    <${PayButton} place="wallet" isPrimary onClick=${request}>${t("getTokens")}<//>
     ${clickedAt > 0 && !view && html`
       <p class="toast" role="status"><a href="#/wallet">${t("tokensRequested")}</a></p>`}`;
 }
@@ -98,9 +99,8 @@ function Transfer({ balance }) {
           ${t("amount")}
           <input name="amount" type="number" inputmode="numeric" min=${least} max=${balance} required=${least > 0} />
         </label>
-        <button class="button primary" disabled=${stale.value || signing.value.send || balance < least}>
-          ${t(signing.value.send ? "sending" : "send")}
-        </button>
+        <${PayButton} place="send" isPrimary disabled=${balance < least}>${t("send")}<//>
+        <${Unconfirmed} place="send" />
       </form>
       <${Message} value=${messages.value.send} />
     <//>`;
@@ -125,7 +125,10 @@ export function Wallet() {
       <p class="facts">
         <a href=${`#/account/${account}`}>${t("yourAccount")}</a><span><${Copy} text=${account} /></span>
       </p>
-      <h1>${data ? tokens(data.balance + (data.atStake ?? 0)) : "…"}</h1>
+      <div class="balance">
+        <h1>${data ? tokens(data.balance + (data.atStake ?? 0)) : "…"}</h1>
+        <${Unconfirmed} place="wallet" />
+      </div>
     </div>
     <${Message} value=${!stale.value && error} />
     <${Message} value=${messages.value.wallet} />
@@ -195,7 +198,7 @@ const Sent = ({ pending, pending: { id, record }, state, reason }) => html`
     <p>
       <a href=${`#/record/${id}`}>${describe(record)}</a>
       ${"data" in record && record.data && html`<bdi>${clean(multilineText(record.data) ?? record.data)}</bdi>`}
-      <b>${"amount" in record ? number(record.amount) : t("everything")}</b>
+      <b>${amountOf(record)}</b>
     </p>
     <${State} pending=${pending} state=${state} reason=${reason} />
   </div>`;
