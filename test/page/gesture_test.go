@@ -108,3 +108,27 @@ func TestHeldEnterActsOnce(t *testing.T) {
 	}
 	p.assert("the button has acted once", "actions.click === 1")
 }
+
+func TestDoublePressActsOnce(t *testing.T) {
+	t.Parallel()
+
+	p, _ := openSample(t, "single", withRule("pool.age >= duration('1h')"))
+	p.locate(makeBlocks)
+	p.countActions()
+	p.must(named(makeBlocks)+".focus()", nil)
+
+	for i, step := range []struct{ key, next string }{{"Enter", stopBlocks}, {" ", makeBlocks}} {
+		p.pressAfter(gestureGap, step.key)
+		p.await("the next button has the focus", "document.activeElement === "+named(step.next))
+		p.pressAfter(doubleClickGap, step.key)
+		p.assert(fmt.Sprintf("two presses of %q act once", step.key), fmt.Sprint("actions.click === ", i+1))
+		if t.Failed() {
+			return
+		}
+	}
+
+	// After another key, a press is a new gesture.
+	p.press("ArrowLeft")
+	p.pressAfter(doubleClickGap, "Enter")
+	p.assert("the button acts again", "actions.click === 3")
+}

@@ -223,6 +223,47 @@ func TestPagingThroughAHistory(t *testing.T) {
 	p.turnPages("Newest", rows[:25])
 }
 
+func TestPagingAcceptsQuickClicks(t *testing.T) {
+	t.Parallel()
+
+	p, c := newTab(t), newListedChain(t, 120)
+	var transfers []*types.Record
+	for range 4 * pageSize {
+		transfers = append(transfers, c.Transfer("ann", "cat", 1))
+	}
+	c.Add(transfers...)
+	c.serve(122, 1)
+
+	blocks, _, records := c.links()
+	inBlock := slices.Clone(records[:len(transfers)])
+	slices.Reverse(inBlock)
+
+	p.setViewport(1280, 1200)
+	for _, list := range []struct {
+		route, control, op string
+		rows               []string
+	}{
+		{"blocks", "Older", "winners", blocks},
+		{"account/" + testchain.Account("ann").String(), "Older", "history", records},
+		{"block/121", "›", "block", inBlock},
+	} {
+		p.open(c.proxy.url + "#/" + list.route)
+		p.await("the first page is shown", fmt.Sprintf(`document.querySelector("[href='%s']")`, list.rows[0]))
+
+		// All clicks come before the second page has loaded.
+		at := p.locate(list.control)
+		p.holdRequests(fmt.Sprintf(`"op":%q`, list.op))
+		p.singleClick(at)
+		for range 2 {
+			p.must("await new Promise(requestAnimationFrame)", nil)
+			p.secondClick(at)
+		}
+		p.releaseRequests()
+		p.await("the fourth page of "+list.route+" is shown",
+			fmt.Sprintf(`document.querySelector("tr:first-child [href='%s']")`, list.rows[3*pageSize]))
+	}
+}
+
 func TestNumberedPagesDescribeTheirRows(t *testing.T) {
 	t.Parallel()
 

@@ -57,6 +57,9 @@ func named(text string) string {
 // gesture clicks or double-clicks a control, and waits for the effect. A second click comes before or after the effect.
 func (v *visitor) gesture(w *window, name, control string, awaitEffect func()) {
 	style := []string{"click", "quick double click", "slow double click", "slow double click"}[v.random.IntN(4)]
+	if slices.Contains([]string{"Newest", "Newer", "Older"}, name) { // paging counts each click
+		style = "click"
+	}
 	v.note("%s: %s on %s", w.name, style, name)
 
 	var at point

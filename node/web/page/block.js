@@ -113,7 +113,7 @@ function Records({ height, total, page }) {
 
   return html`
     <${Card} title=${t("records")}>
-      <${Pager} route="block/${height}" offset=${data.offset} total=${total} />
+      <${Pager} route="block/${height}" requested=${page} offset=${data.offset} total=${total} />
       <${RecordTable} list=${data.items.map((record) => ({ record }))} />
     <//>`;
 }

@@ -46,7 +46,7 @@ export function ChangeBlock({ id, page }) {
       <${Neighbors} view="change" height=${height} />
     <//>
     ${!data ? html`<${Pending} error=${error} />` : html`
-      <${Pager} route="change/${height}" offset=${data.offset} total=${data.total} />
+      <${Pager} route="change/${height}" requested=${page} offset=${data.offset} total=${data.total} />
       ${data.records.length > 0
         ? html`<${Editor} key=${data.offset} height=${height} ...${data} />`
         : html`<${Card}><p>${t("nothingToChange")} <a href="#/blocks">${t("otherBlock")}</a></p><//>`}`}`;

@@ -43,7 +43,7 @@ export function Neighbors({ view, height }) {
   const oldest = status.value?.oldest ?? 1;
 
   return html`
-    <span class="steps">
+    <span class="steps" data-paging>
       ${step("←", t("previous"), height > oldest && `${view}/${height - 1}`)}
       ${step("→", t("next"), height < head.value && `${view}/${height + 1}`)}
     </span>`;
@@ -57,9 +57,12 @@ export function Neighbors({ view, height }) {
 export const offsetOf = (page, total) =>
   pageSize * Math.max(0, Math.min(parseInt(page ?? "") || 1, Math.ceil(total / pageSize)) - 1);
 
-/** @param {{route: string, offset: number, total: number}} props offset is that of the rows that are shown. */
-export function Pager({ route, offset, total }) {
-  const page = offset / pageSize + 1;
+/**
+ * The offset is that of the rows that are shown. The links count from the requested page, which may still be loading.
+ * @param {{route: string, requested?: string, offset: number, total: number}} props
+ */
+export function Pager({ route, requested, offset, total }) {
+  const page = offsetOf(requested, total) / pageSize + 1;
   const last = Math.ceil(total / pageSize);
   const range = `${number(offset + 1)}–${number(Math.min(total, offset + pageSize))}`;
 
@@ -69,7 +72,7 @@ export function Pager({ route, offset, total }) {
   return last > 1 && html`
     <p class="facts">
       <span>${t("of", { value: range, total: number(total) })}</span>
-      <span class="steps">
+      <span class="steps" data-paging>
         ${link(1, "«")}${link(Math.max(page - 1, 1), "‹")}${link(Math.min(page + 1, last), "›")}${link(last, "»")}
       </span>
     </p>`;

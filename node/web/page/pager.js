@@ -2,7 +2,7 @@
 //
 // The address holds the place, as in #/blocks?before=120, so that Back, a reload and a link show the same rows. A place
 // names rows, and not the number of a page, which would shift with each new row. Without a place, the list is live.
-import { signal } from "./vendor.js";
+import { signal, useEffect, useState } from "./vendor.js";
 import { node, status } from "./live.js";
 import { t } from "./text.js";
 import { Pending, html, useNode } from "./ui.js";
@@ -34,6 +34,7 @@ export function turnTo({ place, trail }, filter) {
 
   location.hash = [splitFragment()[0], String(new URLSearchParams(fields))].filter(Boolean).join("?");
   history.replaceState(trail, "");
+  address.value = readAddress(); // the next click can come before the event hashchange
 }
 
 /** Returns the fields of the address, and whether they belong to this chain. */
@@ -60,7 +61,7 @@ export function usePage(load, ...inputs) {
   const isCurrent = data?.query === query;
   const isLoading = !isCurrent && !error && !!node.value;
 
-  return { page: isCurrent || isLoading ? data?.page : undefined, error, isLoading, isVoid };
+  return { page: isCurrent || isLoading ? data?.page : undefined, error, isLoading, isVoid, query };
 }
 
 /**
@@ -69,20 +70,32 @@ export function usePage(load, ...inputs) {
  *   children?: unknown}} props
  */
 export function CursorPager({ state, isLive, newer, older, filter, children }) {
-  // A click during a load would skip its page. Disabling the buttons for that moment would drop the focus.
-  /** @type {(label: string, step?: Step) => unknown} */
-  const button = (label, step) => html`
-    <button class="button" disabled=${!step} onClick=${() => step && !state.isLoading && turnTo(step, filter)}>
-      ${t(label)}
-    </button>`;
+  /** @type {Record<string, Step | undefined>} */
+  const steps = {
+    "newest": isLive ? undefined : { place: {} },
+    "newer": state.page || state.error ? newer : undefined,
+    "older": older,
+  };
+
+  // Only a loaded page knows its neighbors, so each click waits for the page of the previous one.
+  const [clicks, setClicks] = useState(/** @type {string[]} */ ([]));
+  useEffect(() => {
+    const isOutdated = state.query !== address.value.query; // an effect can run after the next turn
+    if (state.isLoading || isOutdated || !clicks.length) return;
+
+    const step = steps[clicks[0]];
+    setClicks((list) => list.slice(1));
+    if (step) turnTo(step, filter);
+  }, [clicks, state.isLoading, state.query]);
 
   return html`
-    <div class="pager" aria-busy=${state.isLoading}>
+    <div class="pager" aria-busy=${state.isLoading || clicks.length > 0}>
       ${children}
-      <span class="actions">
-        ${button("newest", isLive ? undefined : { place: {} })}
-        ${button("newer", state.page || state.error ? newer : undefined)}
-        ${button("older", older)}
+      <span class="actions" data-paging>
+        ${Object.entries(steps).map(([name, step]) => html`
+          <button class="button" disabled=${!step} onClick=${() => setClicks((list) => [...list, name])}>
+            ${t(name)}
+          </button>`)}
       </span>
     </div>
     ${state.isVoid ? html`<p>${t("voidPlace")}</p>` : !state.page && html`<${Pending} error=${state.error} />`}`;

@@ -26,7 +26,7 @@ export function Pool({ page }) {
       [t("poolBytes"), number(status.poolBytes)],
     ]} />
     <${Card} title=${t("records")} lead=${rule}>
-      <${Pager} route="pool" offset=${offset} total=${offset + pool.length + more} />
+      <${Pager} route="pool" requested=${page} offset=${offset} total=${offset + pool.length + more} />
       <${RecordTable} list=${pool.map((record) => ({ record }))} />
     <//>`;
 }
