@@ -108,11 +108,12 @@ var limitChecks = map[string][]limitCheck{
 		refuses("more than %d bytes", requests(func(n int) []string { return []string{"{}", "{}" + strings.Repeat(" ", n-4)} })),
 		refuses("more than %d requests", requests(func(n int) []string { return []string{"{}", strings.Repeat("{}", n-1)} })),
 	},
-	"block":           {equals(types.MaxBlockBytes), equals(types.MaxBlockRecords)},
-	"request `merge`": {equals(message.MaxFrameBytes), equals(message.MaxMergeRecords)},
-	"request to the":  {elsewhere, equals(message.MaxIDBytes), elsewhere}, // node/rpc
-	"connections to":  {elsewhere, elsewhere},                             // node/rpc
-	"[line console]":  {elsewhere, elsewhere, elsewhere},                  // node/console
+	"block":            {equals(types.MaxBlockBytes), equals(types.MaxBlockRecords)},
+	"request `merge`":  {equals(message.MaxFrameBytes), equals(message.MaxMergeRecords)},
+	"request to the":   {elsewhere, equals(message.MaxIDBytes), elsewhere}, // node/rpc
+	"`idempotencyKey`": {elsewhere, elsewhere},                             // node/rpc
+	"connections to":   {elsewhere, elsewhere},                             // node/rpc
+	"[line console]":   {elsewhere, elsewhere, elsewhere},                  // node/console
 }
 
 const yearsAhead = int(clockfile.MaxAhead / (365 * 24 * time.Hour))

@@ -29,7 +29,7 @@ func NewGuests(backend Backend, replaceAfter time.Duration) *Guests {
 	return &Guests{
 		backend: backend,
 		places:  quota.New(math.MaxInt64, cmp.Or(replaceAfter, defaultReplaceAfter)),
-		leases:  &leaseTable{limiter: newLimiter(), byToken: map[string]*lease{}},
+		leases:  &leaseTable{limiter: newLimiter(), byToken: map[string]*lease{}, byKey: map[string]*lease{}},
 
 		arrivals: make(chan struct{}, 1),
 	}

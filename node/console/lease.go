@@ -3,6 +3,7 @@ package console
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"sync"
 	"time"
 
@@ -21,10 +22,15 @@ const (
 	leasesPerPlace = 2
 )
 
-var errLeaseEnded = errdefs.NotFound.Errorf("the lease has ended, or is of another node: join without a token")
+var (
+	errLeaseEnded = errdefs.NotFound.Errorf("the lease has ended, or is of another node: join without a token")
+	errKeyInUse   = errors.New("another lease has the idempotency key")
+)
 
 // lease is a guest that does not depend on a connection.
 type lease struct {
+	idempotencyKey string
+
 	mu     sync.Mutex
 	guest  *Guest // nil after the end
 	state  message.Guest
@@ -37,11 +43,39 @@ type leaseTable struct {
 
 	mu      sync.Mutex
 	byToken map[string]*lease
+	byKey   map[string]*lease // the same leases, by their idempotency keys
 }
 
 // Lease adds a guest that stays in the draw until Release, or for five minutes after the last Renew. The node
 // repeats its reading after each win. If the client did that, slow connections would win less than their share.
 func (g *Guests) Lease(ctx context.Context, address string, balance, bpm uint64) (message.Guest, error) {
+	return g.newLease(ctx, rand.Text(), address, balance, bpm)
+}
+
+// LeaseOnce is like Lease, unless a lease with the key exists. It then extends that lease, and returns it with its own
+// balance and reading. If the first call still waits for a place, a retry waits for its result.
+//
+// The key is as secret as the token, which it reveals. The node forgets it when the lease ends.
+func (g *Guests) LeaseOnce(ctx context.Context, key, address string, balance, bpm uint64) (message.Guest, error) {
+	extend := func(l *lease) error {
+		l.expiry.Reset(leaseTTL)
+		return nil
+	}
+
+	for {
+		if guest, err := g.leases.update(g.leases.byKey, key, extend); err == nil {
+			return guest, nil
+		}
+
+		// A concurrent call can take the key first.
+		guest, err := g.newLease(ctx, key, address, balance, bpm)
+		if !errors.Is(err, errKeyInUse) {
+			return guest, err
+		}
+	}
+}
+
+func (g *Guests) newLease(ctx context.Context, key, address string, balance, bpm uint64) (message.Guest, error) {
 	if err := g.leases.limiter.Wait(ctx); err != nil {
 		return message.Guest{}, err
 	}
@@ -49,7 +83,7 @@ func (g *Guests) Lease(ctx context.Context, address string, balance, bpm uint64)
 	token := rand.Text()
 	release := func() { _, _ = g.Release(token) } // the lease may have ended already
 
-	l := &lease{guest: g.New(address, func() { go release() })}
+	l := &lease{idempotencyKey: key, guest: g.New(address, func() { go release() })}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
@@ -73,7 +107,7 @@ func (g *Guests) Lease(ctx context.Context, address string, balance, bpm uint64)
 // Renew extends a lease and sets its reading. The error has the kind NotFound if the lease has ended. If guests of
 // other nodes took the last places before this one, the kind is ResourceExhausted, and the lease ends.
 func (g *Guests) Renew(ctx context.Context, token string, balance, bpm uint64) (message.Guest, error) {
-	return g.withLease(token, func(l *lease) error {
+	return g.leases.update(g.leases.byToken, token, func(l *lease) error {
 		if balance != l.state.Balance {
 			return message.Errorf(message.StatusBadRequest,
 				"The balance is %d and cannot change: leave first", l.state.Balance)
@@ -95,17 +129,17 @@ func (g *Guests) Renew(ctx context.Context, token string, balance, bpm uint64) (
 
 // Release ends a lease, and its guest leaves the draw. The error has the kind NotFound if it has ended before.
 func (g *Guests) Release(token string) (message.Guest, error) {
-	return g.withLease(token, func(l *lease) error {
+	return g.leases.update(g.leases.byToken, token, func(l *lease) error {
 		g.endLease(l)
 		return nil
 	})
 }
 
-// withLease calls change with the locked lease of a token, and returns its state afterwards.
-func (g *Guests) withLease(token string, change func(*lease) error) (message.Guest, error) {
-	g.leases.mu.Lock()
-	l := g.leases.byToken[token]
-	g.leases.mu.Unlock()
+// update finds a lease in one of the table's maps, calls change with its lock, and returns its state afterwards.
+func (t *leaseTable) update(index map[string]*lease, secret string, change func(*lease) error) (message.Guest, error) {
+	t.mu.Lock()
+	l := index[secret]
+	t.mu.Unlock()
 	if l == nil {
 		return message.Guest{}, errLeaseEnded
 	}
@@ -125,10 +159,14 @@ func (g *Guests) addLease(l *lease) error {
 	g.leases.mu.Lock()
 	defer g.leases.mu.Unlock()
 
+	if g.leases.byKey[l.idempotencyKey] != nil {
+		return errKeyInUse
+	}
 	if places := int(g.Params().MaxGuests); len(g.leases.byToken) >= leasesPerPlace*places {
 		return errdefs.ResourceExhausted.Errorf("all %d places for guests are in use", places)
 	}
 	g.leases.byToken[l.state.Token] = l
+	g.leases.byKey[l.idempotencyKey] = l
 
 	return nil
 }
@@ -137,6 +175,9 @@ func (g *Guests) addLease(l *lease) error {
 func (g *Guests) endLease(l *lease) {
 	g.leases.mu.Lock()
 	delete(g.leases.byToken, l.state.Token)
+	if g.leases.byKey[l.idempotencyKey] == l { // a refused lease must leave the key to its owner
+		delete(g.leases.byKey, l.idempotencyKey)
+	}
 	g.leases.mu.Unlock()
 
 	l.expiry.Stop()

@@ -1,7 +1,11 @@
 package console_test
 
 import (
+	"context"
 	"errors"
+	"slices"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -120,4 +124,68 @@ func TestIdleLeaseIsEvicted(t *testing.T) {
 			t.Errorf("an idle guest keeps its place: %v", err)
 		}
 	})
+}
+
+func TestRetryReturnsTheFirstLease(t *testing.T) {
+	withLease(t, func(t *testing.T, _ *leaseBackend, guests *console.Guests, other message.Guest) {
+		join := func(key string, balance uint64) message.Guest {
+			guest, err := guests.LeaseOnce(t.Context(), key, phone, balance, 60)
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			return guest
+		}
+
+		if join(other.Token, 1).Session == other.Session || join(other.Session.String(), 1).Session == other.Session {
+			t.Error("a key has found the guest of another client")
+		}
+		time.Sleep(6 * time.Minute)
+
+		first := join("key", 55)
+		for range 3 {
+			time.Sleep(4 * time.Minute)
+			if again := join("key", 10); again != first {
+				t.Fatalf("the retry got %+v, want %+v", again, first)
+			}
+		}
+
+		time.Sleep(6 * time.Minute)
+		if join("key", 55).Session == first.Session {
+			t.Error("the key has outlasted its lease")
+		}
+	})
+}
+
+// The first attempt fails in the end, as one does whose connection has closed.
+func TestConcurrentRetriesAddOneGuest(t *testing.T) {
+	backend := &leaseBackend{fakeBackend: newFakeBackend()}
+	guests := console.NewGuests(backend, 0)
+
+	var entries atomic.Int32
+	isWaiting, giveUp := make(chan struct{}), make(chan struct{})
+	backend.enter = func(_, _ uint64) error {
+		if entries.Add(1) > 1 {
+			return nil
+		}
+		close(isWaiting)
+		<-giveUp
+
+		return context.Canceled
+	}
+
+	var attempts sync.WaitGroup
+	attempts.Go(func() { _, _ = guests.LeaseOnce(t.Context(), "key", phone, 1, 60) })
+	<-isWaiting
+
+	retries := make([]message.Guest, 10)
+	for i := range retries {
+		attempts.Go(func() { retries[i], _ = guests.LeaseOnce(t.Context(), "key", phone, 1, 60) })
+	}
+	close(giveUp)
+	attempts.Wait()
+
+	if distinct := slices.Compact(retries); len(distinct) != 1 || distinct[0].Token == "" || entries.Load() != 2 {
+		t.Errorf("after %d entries, the retries got %+v", entries.Load(), distinct)
+	}
 }

@@ -20,6 +20,13 @@ type guestSession struct {
 	idle    *time.Timer // closes the connection of a guest that enters no readings
 }
 
+// The size of an idempotency key. The minimum keeps clients from choosing "1", with which they would get each other's
+// guests. It admits a UUID, and 16 random bytes in hex.
+const (
+	minIdempotencyKeyBytes = 32
+	maxIdempotencyKeyBytes = 64
+)
+
 var errNoGuests = message.Errorf(message.StatusForbidden,
 	"Guests are disabled on this network: set spec.console.enabled and spec.console.guests in a new chain")
 
@@ -34,10 +41,16 @@ func runJoin(q *query) (any, error) {
 	bpm := uint64(q.integer("bpm"))
 	wantsLease := q.boolean("lease", false)
 	token := leaseToken(q)
+	key, hasKey := idempotencyKey(q)
+	isNewLease := wantsLease && token == ""
 
 	switch {
 	case q.err != nil:
 		return nil, q.err
+	case hasKey && !isNewLease:
+		return nil, badRequest(`"idempotencyKey" is for a new lease: pass it with "lease": true, and without "token"`)
+	case hasKey:
+		return joinResponse(guests.LeaseOnce(q.ctx, key, q.address, balance, bpm))
 	case token != "":
 		return guests.Renew(q.ctx, token, balance, bpm)
 	case wantsLease:
@@ -73,6 +86,20 @@ func leaseToken(q *query) (token string) {
 	})
 
 	return token
+}
+
+func idempotencyKey(q *query) (key string, ok bool) {
+	q.text("idempotencyKey", func(text []byte) error {
+		if len(text) < minIdempotencyKeyBytes || len(text) > maxIdempotencyKeyBytes {
+			return fmt.Errorf("it has %d bytes: use a random text of %d to %d bytes, such as a UUID",
+				len(text), minIdempotencyKeyBytes, maxIdempotencyKeyBytes)
+		}
+		key, ok = string(text), true
+
+		return nil
+	})
+
+	return key, ok
 }
 
 // joinDraw enters a reading of the guest that belongs to this connection.

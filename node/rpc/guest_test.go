@@ -113,6 +113,30 @@ func TestLeaseOutlastsConnection(t *testing.T) {
 	}
 }
 
+func TestIdempotencyKey(t *testing.T) {
+	f, address := serveGuests(t, 2, 0, 0)
+	join := func(args string, keyBytes int) string {
+		const request = `{"op":"join","args":{"balance":100,"bpm":60,%s"idempotencyKey":%q}}`
+		return connect(t, address).request(fmt.Sprintf(request, args, strings.Repeat("k", keyBytes)))
+	}
+
+	for _, refused := range []string{
+		join(`"lease":true,`, 0), join(`"lease":true,`, 31), join(`"lease":true,`, 65), join("", 32), join(`"lease":true,"token":"T",`, 32),
+	} {
+		if !strings.HasPrefix(refused, `{"status":400`) || f.readings() != "" {
+			t.Errorf("got %s, and the node has %q", refused, f.readings())
+		}
+	}
+
+	first, retry := join(`"lease":true,`, 32), join(`"lease":true,`, 32)
+	if retry != first || f.readings() != "100 60" {
+		t.Errorf("got %s and %s, and the node has %q", first, retry, f.readings())
+	}
+	if other := join(`"lease":true,`, 64); other == first || f.readings() != "100 60, 100 60" {
+		t.Errorf("another key got %s, and the node has %q", other, f.readings())
+	}
+}
+
 func TestJoinWithoutGuests(t *testing.T) {
 	_, address := serveGuests(t, 0, 0, 0)
 	if got := connect(t, address).request(fmt.Sprintf(joinRequest, 1, 60)); !strings.Contains(got, `"status":403`) {

@@ -291,6 +291,7 @@ func (s sweepSubject) orderRequests() []request {
 		order(message.OpFaults, arguments{"equivocate": false, "withhold": false, "censor": false, "forge": false}),
 		order(message.OpMine, arguments{"height": 1, "absent": []string{}}),
 		{op: message.OpJoin, args: arguments{"balance": 1, "bpm": 1, "lease": true, "token": "unknown"}},
+		{op: message.OpJoin, args: arguments{"balance": 1, "bpm": 1, "idempotencyKey": "too short"}},
 		{op: message.OpLeave, args: arguments{"token": "unknown"}},
 	}
 }

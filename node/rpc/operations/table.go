@@ -191,6 +191,7 @@ var All = []Operation{
 			Required("bpm", Count, "The reading."),
 			Flag("lease", "Stay in the draw after a win and without the connection. The response has a token."),
 			Optional("token", text, "Renew this lease."),
+			Optional("idempotencyKey", text, "A random secret of 32 to 64 bytes. A retry with it returns the first lease."),
 		},
 		Result:          message.Guest{},
 		NeedsConnection: true,

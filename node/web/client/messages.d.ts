@@ -650,6 +650,8 @@ export interface Requests {
     lease?: boolean;
     /** Renew this lease. */
     token?: string;
+    /** A random secret of 32 to 64 bytes. A retry with it returns the first lease. */
+    idempotencyKey?: string;
   };
   /** End the lease of a guest. */
   leave: {

@@ -1,18 +1,21 @@
 // The guest that all tabs of this browser share.
 // It has a lease at the node, so it outlasts reloads and a locked screen.
 import { computed, effect, signal } from "./vendor.js";
-import { ConnectionError, RejectedError, connect } from "./client.js";
+import { ConnectionError, RejectedError, connect, hex } from "./client.js";
 import { hasStatus } from "./failover.js";
 import { node, status, validators } from "./live.js";
 import { storedPerNetwork } from "./pernetwork.js";
 import { number, t } from "./text.js";
 
+/** @import { Client } from "./client.js" */
 /** @typedef {{ session: string, token: string, balance: number, bpm: number, leaving?: boolean }} Lease */
 
 // In milliseconds. A full network evicts guests that were idle for a minute.
 const renewInterval = 15_000;
 
 const saved = storedPerNetwork("guest", { lease: /** @type {Lease | null} */ (null), balance: 10 });
+/** The idempotency key of an entry that has got no lease yet. The node may have one, whose response was lost. */
+const attempt = storedPerNetwork("attempt", /** @type {{ key?: string }} */ ({}));
 const confirmedToken = signal("");
 
 export const guest = computed(() => saved.value.lease);
@@ -60,15 +63,23 @@ export async function enter(balance, bpm) {
   isFormWaiting.value = true;
   guestMessage.value = "";
 
+  const idempotencyKey = attempt.value.key ?? hex(crypto.getRandomValues(new Uint8Array(16)));
+  attempt.value = { key: idempotencyKey };
+
+  /** @type {Client | undefined} */
   let client;
+  // Only the page's main connection detects a silent network.
+  const stopWatching = node.subscribe((main) => main || client?.close());
   try {
     client = await connect(); // of its own: waiting for a place would block the other requests of the page
-    const lease = /** @type {Lease} */ (await client.call("join", { balance, bpm, lease: true }));
+    const lease = /** @type {Lease} */ (await client.call("join", { balance, bpm, lease: true, idempotencyKey }));
     confirmedToken.value = lease.token;
     setGuest(lease);
+    attempt.value = {};
   } catch (error) {
     guestMessage.value = refusalOf(error);
   } finally {
+    stopWatching();
     client?.close();
     isFormWaiting.value = false;
   }
