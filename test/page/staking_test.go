@@ -92,10 +92,10 @@ func TestWaitingDeposit(t *testing.T) {
 
 	const reason = `Changes of stake wait for alice to sign`
 	p.open("http://" + serveChain(t, c, 1) + "/#/validators")
-	p.awaitText(`epoch\s+Block 9.*` + reason)
+	p.awaitText(`Earliest end of the epoch\s+Block 9.*` + reason)
 	p.check("awaited")
 	p.visit("account/%s", testchain.Account("anna"))
-	p.awaitText(`Delegations.*` + reason + `.*1,000 until height 9`)
+	p.awaitText(`Delegations.*` + reason + `.*1,000 until height 9 at the earliest`)
 	p.checkProblems()
 }
 

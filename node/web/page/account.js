@@ -6,7 +6,7 @@ import { HoldingFigures, useHoldings } from "./holdings.js";
 import { Facts, Heading, KeyFigures, blockLink, tokens } from "./layout.js";
 import { fairness } from "./live.js";
 import { guestName } from "./names.js";
-import { Awaited } from "./notice.js";
+import { Awaited, isEpochWaiting } from "./notice.js";
 import { clean, number, short, t } from "./text.js";
 import { Card, Hash, Participant, Pending, Table, accountName, findAccount, html } from "./ui.js";
 
@@ -64,16 +64,18 @@ const stateTones = { active: "good", jailed: "caution", banned: "bad", removed: 
 
 /** @param {{delegations: Delegation[], epochEnd: number}} data */
 function Positions(data) {
-  /** @type {(amount: number, height: number) => unknown} */
-  const due = (amount, height) =>
-    amount ? html`<div>${number(amount)} <small>${t("dueAt", { height: number(height) })}</small></div>` : null;
+  /** @type {(amount: number, height: number, label?: string) => unknown} */
+  const due = (amount, height, label = "dueAt") =>
+    amount ? html`<div>${number(amount)} <small>${t(label, { height: number(height) })}</small></div>` : null;
+  /** @param {number} amount */
+  const atEpochEnd = (amount) => due(amount, data.epochEnd, isEpochWaiting() ? "dueAtEarliest" : "dueAt");
 
   const rows = data.delegations.map((d) => [
     html`<${Participant} id=${d.validator} name=${d.name} />`,
     html`<span class=${stateTones[d.state]}>${t(`state.${d.state}`)}</span>`,
     number(d.tokens),
-    due(d.pending, data.epochEnd),
-    due(d.exiting, data.epochEnd),
+    atEpochEnd(d.pending),
+    atEpochEnd(d.exiting),
     d.unbonding.length ? html`<div>${d.unbonding.map((u) => due(u.amount, u.due))}</div>` : null,
   ]);
   const labels = ["validator", "state", "stake.bonded", "stake.pending", "stake.exiting", "stake.unbonding"];

@@ -1,7 +1,7 @@
 // Why a validator was slashed or jailed. The browser verifies the evidence of double signing.
 import { VerificationError, recordId, verifyDoubleSign } from "./client.js";
 import { Heading, KeyFigures, blockLink } from "./layout.js";
-import { status } from "./live.js";
+import { second, status } from "./live.js";
 import { clean, number, percent, t } from "./text.js";
 import { Card, Copy, Participant, Pending, Table, Verdict, html, useNode } from "./ui.js";
 import { NoValidator, State, findValidators } from "./validator.js";
@@ -46,10 +46,9 @@ export function Slash({ id }) {
   if (v.evidence) return html`<${Equivocation} v=${v} id=${v.evidence} />`;
   if (!v.slashed) return html`<${Heading} title=${t("notSlashed", v)} />`;
 
-  const downtime = status.value?.params.staking?.downtime;
   return html`
-    <${Heading} title=${t("whySlashed", v)} lead=${t("downtimeLead", downtime)} />
-    <${Penalty} v=${v} slashPercent=${downtime?.slashPercent} />`;
+    <${Heading} title=${t("whySlashed", v)} lead=${t("downtimeLead", status.value?.params.staking?.downtime)} />
+    <${Penalty} v=${v} reason="downtime" />`;
 }
 
 /** @param {{v: KnownValidator, id: string}} props */
@@ -73,7 +72,7 @@ function Equivocation({ v, id }) {
         ${data.skippedSets && html`<p>${t("skippedForSlash")}</p>`}
       <//>
     </div>
-    <${Penalty} v=${v} slashPercent=${status.value?.params.staking?.doubleSign.slashPercent} />`;
+    <${Penalty} v=${v} reason="doubleSign" />`;
 }
 
 /**
@@ -102,14 +101,30 @@ function Conflict({ kind, first, second }) {
     <//>`;
 }
 
-/** @param {{v: KnownValidator, slashPercent: number}} props */
-const Penalty = ({ v, slashPercent }) => html`
-  <${KeyFigures} list=${[
-    [t("penalty"), `${slashPercent}%`],
-    [t("tokensBurned"), number(v.slashed ?? 0)],
-    [t("state"), html`<${State} v=${v} />`],
-  ]} />
-  <p class="note">${t("penaltyLead")}</p>`;
+/**
+ * Shows the newest slash, as posnet events does. The figure of the validator is the sum of all its slashes.
+ * @param {{v: KnownValidator, reason: "downtime" | "doubleSign"}} props
+ */
+function Penalty({ v, reason }) {
+  const { data, error } = useNode(
+    (client) => client.call("events", { validator: v.key, kinds: ["slash"], newest: true, limit: 1 }),
+    second.value, // the index can lag behind the chain
+  );
+  if (!data) return html`<${Pending} error=${error} />`;
+
+  const total = v.slashed ?? 0;
+  const burned = data.events.find((e) => e.reason === reason)?.amount ?? 0;
+  const isKnown = burned > 0 || data.index.complete;
+
+  return html`
+    <${KeyFigures} list=${[
+      [t("penalty"), `${status.value?.params.staking?.[reason].slashPercent}%`],
+      [t("tokensBurned"), isKnown ? number(burned) : t("earningsUnknown")],
+      total > burned && [t("allPenalties"), html`<a href="#/validator/${v.key}">${number(total)}</a>`],
+      [t("state"), html`<${State} v=${v} />`],
+    ]} />
+    <p class="note">${t("penaltyLead")}</p>`;
+}
 
 /**
  * Why a validator was jailed, also after its return.

@@ -14,19 +14,37 @@ import { Account, Card, Hash, Who, allValidators, html, useNode } from "./ui.js"
 
 const shownBlocks = 5;
 
-/** @param {{v: KnownValidator}} props */
-export function State({ v }) {
-  if (v.state === "jailed") return html`<span class="caution">‖ ${t("state.jailed")}</span>`;
-  if (v.state && v.state !== "active") return html`<span class="bad">✕ ${t(`state.${v.state}`)}</span>`;
+const online = () => html`<span class="good">● ${t("online")}</span>`;
+const offline = (reason = "") => html`<span class="bad">○ ${reason || t("offline")}</span>`;
+
+/**
+ * A validator outside the set is only a peer. A jailed one returns only if its node is running.
+ * @param {KnownValidator} v
+ * @param {Peer[]} peers
+ */
+function presenceOf(v, peers) {
+  if (v.key === status.value?.key) return online();
+
+  const peer = peers.find((p) => p.key === v.key);
+  return peer && (peer.online ? online() : offline());
+}
+
+/** @param {{v: KnownValidator, peers?: Peer[]}} props */
+export function State({ v, peers }) {
+  if (v.state && v.state !== "active") {
+    const [tone, sign] = v.state === "jailed" ? ["caution", "‖"] : ["bad", "✕"];
+    const state = html`<span class=${tone}>${sign} ${t(`state.${v.state}`)}</span>`;
+    return html`<span>${state} ${peers && presenceOf(v, peers)}</span>`;
+  }
   if (v.maintenance) return t("field.maintenance");
   if (v.online === undefined) return t("state.waiting");
 
   const absence = absenceOf(v);
-  if (!absence && v.online) return html`<span class="good">● ${t("online")}</span>`;
+  if (!absence && v.online) return online();
 
   // One that counts without a connection is hidden from this node by a fault.
   const isHidden = !absence && v.effectiveStake > 0 && status.value?.faults;
-  return isHidden ? t("unknown") : html`<span class="bad">○ ${absence || t("offline")}</span>`;
+  return isHidden ? t("unknown") : offline(absence);
 }
 
 /** @param {{v: KnownValidator}} props */
@@ -51,8 +69,7 @@ function heightOf(v, reported) {
  * Rounds down, like posnet status, so that 100% means no missed block.
  * @param {KnownValidator} v
  */
-const uptimeOf = ({ effectiveStake, uptime }) =>
-  effectiveStake && uptime?.blocks ? `${Math.floor((100 * uptime.signed) / uptime.blocks)}%` : "–";
+const uptimeOf = ({ uptime }) => (uptime?.blocks ? `${Math.floor((100 * uptime.signed) / uptime.blocks)}%` : "–");
 
 /** The yield is per this many blocks. */
 const yieldBlocks = 1000;
@@ -128,7 +145,8 @@ export function ValidatorView({ id }) {
   const [v] = findValidators(id);
   if (!v) return html`<${NoValidator} id=${id} />`;
 
-  const values = describe(v, data?.peers ?? []);
+  const peers = data?.peers ?? [];
+  const values = describe(v, peers);
   const won = blocks.value.filter((b) => b.key === v.key).slice(-shownBlocks).reverse();
   const figures = v.state ? stakingFigures : ["stake", ...draws];
   const stakeDetails = [...(v.state ? [...draws, "stake"] : []), "stake.next"];
@@ -139,7 +157,7 @@ export function ValidatorView({ id }) {
 
   return html`
     <${Heading} facts=${[t("validator"), html`<${Hash} text=${v.key} />`]} title=${html`<${Who} id=${v.key} />`}
-      lead=${html`<${State} v=${v} /> ${v.evidence && html`· <${SlashLink} v=${v} />`}`} />
+      lead=${html`<${State} v=${v} peers=${peers} /> ${v.evidence && html`· <${SlashLink} v=${v} />`}`} />
     ${v.state === "jailed" && html`
       <${Card}><p class="verdict caution">${t("jailedFor", { height: known(v.jailedUntil) })}</p><//>`}
     ${v.kept && html`<${Card}><p>${t("keptVoting")}</p><//>`}

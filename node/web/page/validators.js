@@ -2,7 +2,7 @@
 import { Feed } from "./feed.js";
 import { Heading, KeyFigures } from "./layout.js";
 import { head, lastSeen, now, second, staking, status, validators } from "./live.js";
-import { Awaited } from "./notice.js";
+import { Awaited, isEpochWaiting } from "./notice.js";
 import { Quorum } from "./quorum.js";
 import { StakeShares } from "./shares.js";
 import { Strip } from "./strip.js";
@@ -35,7 +35,8 @@ export function Validators() {
     const values = describe(v, peers);
     if (!v.slashed) values["stake.slashed"] = null; // a phone leaves out empty cells
 
-    return [html`<${Participant} id=${v.key} />`, html`<${State} v=${v} />`, ...columns.map((key) => values[key])];
+    const state = html`<${State} v=${v} peers=${peers} />`;
+    return [html`<${Participant} id=${v.key} />`, state, ...columns.map((key) => values[key])];
   });
 
   return html`
@@ -44,7 +45,7 @@ export function Validators() {
       [t("stake.bonded"), number(bonds.totals.bonded)],
       [t("stake.unbonding"), number(bonds.totals.unbonding)],
       [t("stake.burned"), number(bonds.totals.burned)],
-      [t("stake.epochEnd"), t("block", { height: number(bonds.epochEnd) })],
+      [t(isEpochWaiting() ? "stake.earliestEnd" : "stake.epochEnd"), t("block", { height: number(bonds.epochEnd) })],
     ]} />`}
     <${Card}>
       <${Awaited} />
