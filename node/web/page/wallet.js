@@ -12,7 +12,7 @@ import { isProjector } from "./projector.js";
 import { Delegations, StakeForm } from "./delegations.js";
 import { clean, number, short, t } from "./text.js";
 import { multilineText } from "./transfers.js";
-import { Card, Copy, Progress, accountName, explain, findAccount, html, useNode } from "./ui.js";
+import { Card, Copy, CopyButton, Progress, accountName, explain, findAccount, html, useNode } from "./ui.js";
 
 /** @import { Payment } from "./payments.js" */
 
@@ -106,6 +106,10 @@ function Transfer({ balance }) {
     <//>`;
 }
 
+/** Copy would show the secret as a tooltip, which a whole class can read on a projector. */
+const CopySecret = () => html`
+  <${CopyButton} read=${() => key.value?.secret} label=${t("copySecret")}>${t("copySecret")}<//>`;
+
 export function Wallet() {
   const account = key.value?.account;
   const { data, error } = useHoldings(() => account, account);
@@ -143,7 +147,7 @@ export function Wallet() {
       <div>
         ${isWaiting && html`<div class=${isRuleFirst ? "first" : ""}><${NextBlock} /></div>`}
         <${Card} title=${t("yourKey")} lead=${t("yourKeyLead")}>
-          <p><${Copy} text=${key.value.secret} label=${t("copySecret")}>${t("copySecret")}<//></p>
+          <p><${CopySecret} /></p>
         <//>
       </div>
     </div>`;
