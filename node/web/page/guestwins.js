@@ -2,7 +2,9 @@
 import { Bar } from "./bar.js";
 import { blocks, validators } from "./live.js";
 import { guestColor, guestName } from "./names.js";
-import { beginResult, longestStaying, tally, toggleCounting } from "./tally.js";
+import {
+  beginResult, countAllDraws, countFromNow, isRestarted, longestStaying, tally, toggleCounting,
+} from "./tally.js";
 import { number, t } from "./text.js";
 import { Card, download, html, sum } from "./ui.js";
 
@@ -93,6 +95,23 @@ function Extent() {
   return html`<b>${t(isKept ? "resultKept" : "resultEnded", { height: number(height) })}</b> ${start}`;
 }
 
+/** The buttons that choose the first block of the result. */
+function Beginning() {
+  const { guests, isKept, hasEnded } = tally.value;
+  if (isKept) return null;
+
+  /** @type {(label: string, action: () => void) => unknown} */
+  const button = (label, action) => html`<button class="button" onClick=${action}>${t(label)}</button>`;
+  const isRunning = !hasEnded && guests.some((g) => !g.left);
+
+  return html`
+    <div class="actions">
+      ${isRunning && button("countFromNow", countFromNow)}
+      ${hasEnded && button("beginResult", beginResult)}
+      ${isRestarted.value && button("countAllDraws", countAllDraws)}
+    </div>`;
+}
+
 /** Explains why guests were drawn but got no block. */
 function skippedText() {
   const offline = validators.value.filter((v) => v.guests > 0 && !v.online).map((v) => v.name);
@@ -112,10 +131,9 @@ export function ClassResult() {
   const rowsOf = (members) => Math.ceil(members.length / largeNames.columns);
   const hasRoom = sum(groups, (group) => 1 + rowsOf(group.members)) <= largeNames.rows;
 
-  const showsEnd = hasEnded && !isKept;
   const actions = html`
     <div class="actions">
-      <button class="button" disabled=${showsEnd} onClick=${toggleCounting}>
+      <button class="button" disabled=${hasEnded && !isKept} onClick=${toggleCounting}>
         ${t(isKept ? "continueCount" : "keepResult")}
       </button>
       <button class="button" onClick=${downloadResult}>${t("downloadCsv")}</button>
@@ -123,7 +141,10 @@ export function ClassResult() {
 
   return html`
     <${Card} title=${t("guestWins")} lead=${html`<${Extent} />`} action=${actions} kind="growing">
-      ${groups.length > 1 && html`<${Ratio} rich=${groups[0]} poor=${groups[1]} />`}
+      <div class="comparison">
+        ${groups.length > 1 && html`<${Ratio} rich=${groups[0]} poor=${groups[1]} />`}
+        <${Beginning} />
+      </div>
       <div class=${hasRoom ? "groups roomy" : "groups"} tabindex="0" role="group" aria-label=${t("guestWins")}>
         ${groups.map(({ balance, members, won, expected }) => html`
           <div class="won" key=${balance}>
@@ -139,7 +160,5 @@ export function ClassResult() {
       </div>
       ${guests.length > shown.length && html`<p>${t("moreGuests", { n: number(guests.length - shown.length) })}</p>`}
       ${skipped && html`<p>${skippedText()}</p>`}
-      ${showsEnd && html`
-        <div class="actions"><button class="button" onClick=${beginResult}>${t("beginResult")}</button></div>`}
     <//>`;
 }

@@ -1,7 +1,8 @@
 // The result of a class. A node forgets the guests of a draw when the next one begins, so the browser stores them.
 //
 // The tally counts all draws, also while the user looks at a kept result, which is a copy of it. If the node has
-// forgotten draws that the page has not seen, the tally ends: a sum with a gap would look complete.
+// forgotten draws that the page has not seen, the tally ends: a sum with a gap would look complete. To count from a
+// later block, the page subtracts another copy, the baseline. So no click of the user loses a draw.
 import { batch, computed } from "./vendor.js";
 import { fairness } from "./live.js";
 import { storedPerNetwork } from "./pernetwork.js";
@@ -32,9 +33,15 @@ const empty = { from: 1, height: 0, guests: [], peak: 0, auditFrom: 1, hasEnded:
 // They are stored separately, so that a tab that counts cannot undo a click in another tab.
 const counted = storedPerNetwork("count", empty);
 const kept = storedPerNetwork("tally", { ...empty, isKept: false });
+const baseline = storedPerNetwork("baseline", /** @type {{ tally?: Tally }} */ ({}));
+
+/** Whether the user has restarted the count. */
+export const isRestarted = computed(() => Boolean(baseline.value.tally));
+
+const running = computed(() => (baseline.value.tally ? subtract(counted.value, baseline.value.tally) : counted.value));
 
 /** The result that the page shows. */
-export const tally = computed(() => (kept.value.isKept ? kept.value : { ...counted.value, isKept: false }));
+export const tally = computed(() => (kept.value.isKept ? kept.value : { ...running.value, isKept: false }));
 
 /**
  * Returns the guests that took part in the most draws, in their order. Many short visits cannot displace a class.
@@ -56,6 +63,26 @@ function departedShare(guests) {
 
 /** @param {GuestStats} guest */
 const idOf = ({ session, balance }) => `${session}/${balance}`;
+
+/**
+ * Returns the draws of a tally after an earlier state of it, without the guests that had left by then.
+ * @param {Tally} all
+ * @param {Tally} earlier
+ * @returns {Tally}
+ */
+function subtract(all, earlier) {
+  const before = new Map(earlier.guests.map((g) => [idOf(g), g]));
+
+  const guests = all.guests.map((g) => {
+    /** @param {"heights" | "expected" | "observed" | "won"} field */
+    const since = (field) => g[field] - (before.get(idOf(g))?.[field] ?? 0);
+    const draws = { heights: since("heights"), expected: since("expected"), observed: since("observed") };
+    return { ...g, ...draws, won: since("won") };
+  });
+  const remaining = guests.filter((g) => g.heights > 0 || !before.get(idOf(g))?.left);
+
+  return { ...all, from: earlier.height + 1, guests: remaining };
+}
 
 /**
  * Reports whether a report lacks draws that a tally needs to continue. The node has then deleted a guest or pruned a
@@ -111,7 +138,7 @@ export function addReport(old, report) {
 }
 
 function keepResult() {
-  kept.value = { ...counted.value, isKept: true };
+  kept.value = { ...running.value, isKept: true };
 }
 
 /** Keeps the result, or shows the running count again. */
@@ -120,8 +147,17 @@ export function toggleCounting() {
   else keepResult();
 }
 
+export function countFromNow() {
+  baseline.value = { tally: counted.value };
+}
+
+export function countAllDraws() {
+  baseline.value = {};
+}
+
 /** Replaces a tally that has ended with the draws that the node still has. */
 export function beginResult() {
+  countAllDraws();
   counted.value = fairness.value ? addReport(empty, fairness.value).next : empty;
 }
 
