@@ -1,32 +1,19 @@
 package web
 
-import (
-	"encoding/json"
-	"fmt"
-	"strings"
-	"sync"
-)
+import "fmt"
 
 // animals are the words of the names of guests on the English page.
-var animals = sync.OnceValue(func() []string {
-	var texts map[string]string
-
-	source, err := assets.ReadFile("page/en.json")
-	if err == nil {
-		err = json.Unmarshal(source, &texts)
-	}
-	if err != nil {
-		panic("web: cannot read the embedded texts: " + err.Error())
-	}
-
-	return strings.Fields(texts["guestNames"])
-})
+var animals = []string{
+	"Otter", "Panda", "Tiger", "Lion", "Fox", "Wolf", "Bear", "Deer", "Horse", "Zebra",
+	"Camel", "Koala", "Hare", "Cat", "Lynx", "Seal", "Whale", "Shark", "Crab", "Frog",
+	"Eagle", "Owl", "Swan", "Crane", "Dove", "Lark", "Gull", "Bee", "Yak", "Rhino",
+	"Hippo", "Bison", "Moose", "Llama", "Gecko", "Puma", "Heron", "Parrot", "Beaver", "Dolphin",
+}
 
 // GuestName returns the name that the English page gives to a guest, such as "Otter 42". prefix is the first four
 // bytes of the guest's session key, big-endian. A test in internal/localnet/screen compares this rule with that of names.js.
 func GuestName(prefix uint32) string {
-	list := animals()
 	first, second := int(prefix>>16), int(prefix&0xffff)
 
-	return fmt.Sprintf("%s %d", list[first%len(list)], 10+second%90)
+	return fmt.Sprintf("%s %d", animals[first%len(animals)], 10+second%90)
 }

@@ -1,7 +1,8 @@
 // The view Join: guests take part in the draw from a phone.
 import { changeBpm, confirmed, enter, guest, guestMessage, isFormWaiting, lastBalance, leave } from "./guest.js";
-import { blocks, fairness, head, second, stale, status } from "./live.js";
-import { guestColor, guestName } from "./names.js";
+import { lastWin } from "./lastwin.js";
+import { fairness, second, stale, status } from "./live.js";
+import { guestColor, guestName, otherGuestNames } from "./names.js";
 import { Message } from "./notice.js";
 import { Strip } from "./strip.js";
 import { number, percent, t } from "./text.js";
@@ -66,6 +67,22 @@ function title(own, isDrawn) {
   return t(isDrawn ? "youAreIn" : "soonIn");
 }
 
+/** @param {{ session: string }} props */
+function Badge({ session }) {
+  const height = lastWin.value;
+
+  return html`
+    <p class=${`badge ${guestColor(session)}`}>
+      <span>
+        <b>${guestName(session)}</b>
+        ${otherGuestNames(session).map(({ lang, name }) => html`<span lang=${lang}>${name}</span>`)}
+      </span>
+      <span role="status">
+        ${height && html`<a href="#/draw/${height}">${t("lastWin", { height: number(height) })}</a>`}
+      </span>
+    </p>`;
+}
+
 /** @param {{ own: Lease }} props */
 function Chances({ own }) {
   const { data } = useNode((client) => client.call("draw", { limit: 1 }), second.value);
@@ -74,7 +91,6 @@ function Chances({ own }) {
   const mine = participants.find((p) => p.key === own.session);
   const counts = fairness.value?.guests?.find((g) => g.session === own.session);
   const wins = counts ? t("of", { value: number(counts.won), total: number(counts.heights) }) : "…";
-  const hasWon = blocks.value.at(-1)?.key === own.session;
 
   const segments = participants
     .map((p) => ({ ...p, name: p.host ? guestName(p.key) : p.name, own: p === mine }))
@@ -87,10 +103,7 @@ function Chances({ own }) {
       <h1>${title(own, Boolean(mine))}</h1>
       <p class="lead">${t("youAreInLead", { bpm: number(own.bpm) })}</p>
     </div>
-    <p class=${`badge ${guestColor(own.session)}`}>
-      <b>${guestName(own.session)}</b>
-      <span role="status">${hasWon && t("youWon", { height: number(head.value) })}</span>
-    </p>
+    <${Badge} session=${own.session} />
     <${Card}>
       <div class="figures">
         <div><span>${t("balance")}</span><strong>${number(own.balance)}</strong></div>

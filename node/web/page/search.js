@@ -5,7 +5,7 @@ import { GENESIS, RejectedError, isAccount, isKeyed, parseAccount } from "./clie
 import { isFetching } from "./failover.js";
 import { Heading } from "./layout.js";
 import { blocks, node } from "./live.js";
-import { guestName } from "./names.js";
+import { guestName, otherGuestNames } from "./names.js";
 import { clean, number, short, t } from "./text.js";
 import { Card, Pending, allValidators, explain, html, useNode } from "./ui.js";
 
@@ -88,7 +88,10 @@ async function findNames(client, text) {
   if (/^dev[1-9]?\d$/.test(text)) known.push({ view: "account", id: parseAccount(text), name: text });
   if (["faucet", normalize(t("faucet"))].includes(text)) known.push({ view: "account", id: GENESIS, name: text });
 
-  return known.filter(({ id, name }) => id === text || normalize(name) === text || abbreviates(text, id));
+  return known.filter(({ view, id, name }) => {
+    const otherNames = view === "guest" ? otherGuestNames(id).map((other) => other.name) : [];
+    return [id, name, ...otherNames].map(normalize).includes(text) || abbreviates(text, id);
+  });
 }
 
 /**
