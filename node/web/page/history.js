@@ -8,7 +8,7 @@ import { CursorPager, currentPlace, usePage } from "./pager.js";
 import { RecordTable } from "./records.js";
 import { indexGap } from "./search.js";
 import { t } from "./text.js";
-import { Card, html } from "./ui.js";
+import { Card, html, useNode } from "./ui.js";
 
 /** @import { Client } from "./client.js" */
 /** @import { Place } from "./pager.js" */
@@ -51,6 +51,19 @@ async function loadPage(client, account, { first, cursor }) {
   return { ...rest, rows, place: { first: newest.records.at(0)?.id, cursor: newest.next } };
 }
 
+/**
+ * Reports whether an account has records above a page that is not live.
+ * @param {Client} client
+ * @param {string} account
+ * @param {Place} place
+ */
+async function hasNewerRecords(client, account, { first }) {
+  if (!first) return true; // the cursor came from a newer page
+
+  const { records } = await client.call("history", { account, limit: 1 });
+  return records.at(0)?.id !== first;
+}
+
 /** @param {{account: string}} props */
 export function History({ account }) {
   const { place, trail } = currentPlace();
@@ -61,12 +74,18 @@ export function History({ account }) {
   const newer = trail.length ? { place: trail[trail.length - 1], trail: trail.slice(0, -1) } : undefined;
   const older = page?.next ? { place: { cursor: page.next }, trail: [...trail, page.place] } : undefined;
 
+  const isEndOfTrail = !isLive && !newer;
+  const { data: hasNewer } = useNode(
+    async (client) => isEndOfTrail && hasNewerRecords(client, account, place), isEndOfTrail && second.value,
+  );
+  const advice = isEndOfTrail && hasNewer ? t("newerRecords") : "";
+
   const doubt = status.value?.ready === false ? t("searchBehind") : page && !page.next && indexGap(page.index);
   const hasResult = page && (page.rows.length > 0 || !doubt); // with a doubt, "no records" could be wrong
 
   return html`
     <${Card} title=${t("history")} lead=${t("historyLead")}>
-      <${CursorPager} state=${state} isLive=${isLive} newer=${newer} older=${older} />
+      <${CursorPager} state=${state} isLive=${isLive} newer=${newer} older=${older} advice=${advice} />
       ${hasResult && html`<${RecordTable} list=${page.rows} account=${account} />`}
       ${doubt && html`<p>${doubt}</p>`}
     <//>`;

@@ -3,6 +3,7 @@
 // The address holds the place, as in #/blocks?before=120, so that Back, a reload and a link show the same rows. A place
 // names rows, and not the number of a page, which would shift with each new row. Without a place, the list is live.
 import { signal, useEffect, useState } from "./vendor.js";
+import { RejectedError } from "./client.js";
 import { node, status } from "./live.js";
 import { t } from "./text.js";
 import { Pending, html, useNode } from "./ui.js";
@@ -65,11 +66,22 @@ export function usePage(load, ...inputs) {
 }
 
 /**
+ * Says why the address has no rows on this node, or returns "".
+ * @param {ReturnType<typeof usePage>} state
+ */
+function deadEndOf({ isVoid, page, error }) {
+  if (isVoid) return t("voidPlace");
+
+  const isPruned = !page && error instanceof RejectedError && error.reason === "Pruned";
+  return isPruned ? t("prunedPlace") : "";
+}
+
+/**
  * The controls of a list. They come before its rows and are never removed, so that they stay under the pointer.
  * @param {{state: ReturnType<typeof usePage>, isLive: boolean, newer?: Step, older?: Step, filter?: Place,
- *   children?: unknown}} props
+ *   advice?: string, children?: unknown}} props advice says how to reach rows to which no step leads.
  */
-export function CursorPager({ state, isLive, newer, older, filter, children }) {
+export function CursorPager({ state, isLive, newer, older, filter, advice, children }) {
   /** @type {Record<string, Step | undefined>} */
   const steps = {
     "newest": isLive ? undefined : { place: {} },
@@ -88,6 +100,8 @@ export function CursorPager({ state, isLive, newer, older, filter, children }) {
     if (step) turnTo(step, filter);
   }, [clicks, state.isLoading, state.query]);
 
+  const deadEnd = deadEndOf(state);
+
   return html`
     <div class="pager" aria-busy=${state.isLoading || clicks.length > 0}>
       ${children}
@@ -98,5 +112,6 @@ export function CursorPager({ state, isLive, newer, older, filter, children }) {
           </button>`)}
       </span>
     </div>
-    ${state.isVoid ? html`<p>${t("voidPlace")}</p>` : !state.page && html`<${Pending} error=${state.error} />`}`;
+    ${(deadEnd || advice) && html`<p role="status">${deadEnd || advice}</p>`}
+    ${!deadEnd && !state.page && html`<${Pending} error=${state.error} />`}`;
 }
