@@ -333,7 +333,7 @@ func TestSearchAndLinksAcceptWhatIsPrinted(t *testing.T) {
 		{"0x" + strings.ToUpper(hash[:8]) + "…", `Block 7\s+Details`},
 		{alice[:6] + "…" + alice[60:], `alice\s+● online`},
 		{"Faucet", `Faucet.*History`},
-		{record[:6] + "…" + record[60:], "cannot tell"},
+		{"abcdef…0123", "cannot tell"},
 	} {
 		p.search(test.text)
 		p.awaitText(test.shown)

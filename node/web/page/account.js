@@ -7,7 +7,8 @@ import { Facts, Heading, KeyFigures, blockLink, tokens } from "./layout.js";
 import { fairness } from "./live.js";
 import { guestName } from "./names.js";
 import { Awaited, isEpochWaiting } from "./notice.js";
-import { clean, number, short, t } from "./text.js";
+import { short } from "./shortids.js";
+import { clean, number, t } from "./text.js";
 import { Card, Hash, Participant, Pending, Table, accountName, findAccount, html } from "./ui.js";
 
 /** @import { Delegation } from "./client.js" */

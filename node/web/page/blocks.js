@@ -6,7 +6,8 @@ import { second, since, status } from "./live.js";
 import { guestName } from "./names.js";
 import { CursorPager, currentPlace, turnTo, usePage } from "./pager.js";
 import { blockGap } from "./search.js";
-import { duration, number, short, t } from "./text.js";
+import { short } from "./shortids.js";
+import { duration, number, t } from "./text.js";
 import { Card, Participant, Table, html } from "./ui.js";
 
 /** @import { Client, Winner } from "./client.js" */

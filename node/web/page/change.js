@@ -6,7 +6,8 @@ import {
 import { firstCounted, loadRecords } from "./block.js";
 import { Heading, Neighbors, Pager, blockLink, offsetOf } from "./layout.js";
 import { head } from "./live.js";
-import { number, short, t } from "./text.js";
+import { short } from "./shortids.js";
+import { number, t } from "./text.js";
 import { Card, Pending, Summary, Verdict, html, kindOf, useNode } from "./ui.js";
 
 /** @import { Client, Item, Proof } from "./client.js" */
@@ -175,7 +176,7 @@ function CheckCard({ name, holds, note, before, after }) {
       ${before && html`
         <dl>
           <div><dt>${t("inChain")}</dt><dd><code title=${before}>${short(before)}</code></dd></div>
-          <div><dt>${t("inCopy")}</dt><dd><code class=${tone} title=${after}>${short(after)}</code></dd></div>
+          <div><dt>${t("inCopy")}</dt><dd><code class=${tone} title=${after}>${short(after ?? "")}</code></dd></div>
         </dl>`}
     </li>`;
 }

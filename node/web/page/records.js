@@ -1,6 +1,7 @@
 // Lists of records.
 import { head, rate, second, since } from "./live.js";
-import { clean, duration, number, short, t } from "./text.js";
+import { short } from "./shortids.js";
+import { clean, duration, number, t } from "./text.js";
 import { multilineText } from "./transfers.js";
 import { Card, Summary, Table, html, useNode } from "./ui.js";
 
@@ -27,7 +28,7 @@ export function RecordTable({ list, account }) {
   if (!list.length) return html`<p>${t("noRecords")}</p>`;
 
   const rows = list.map(({ record, height = 0, time }) => [
-    html`<a href="#/record/${record.id}"><code>${short(record.id)}</code></a>`,
+    html`<a href="#/record/${record.id}"><code>${short(record.id ?? "")}</code></a>`,
     html`
       <${Summary} record=${record} />
       ${record.data && html`<bdi class="excerpt">${clean(multilineText(record.data) ?? record.data)}</bdi>`}`,

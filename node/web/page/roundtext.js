@@ -1,6 +1,7 @@
 // The facts of a round as sentences in the reader's language.
 import { guestName } from "./names.js";
-import { clean, hasText, number, short, t } from "./text.js";
+import { short } from "./shortids.js";
+import { clean, hasText, number, t } from "./text.js";
 import { html, initials, sum } from "./ui.js";
 
 /** @import { Responses } from "./client.js" */

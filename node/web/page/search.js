@@ -6,7 +6,8 @@ import { isFetching } from "./failover.js";
 import { Heading } from "./layout.js";
 import { blocks, node } from "./live.js";
 import { guestName, otherGuestNames } from "./names.js";
-import { clean, number, short, t } from "./text.js";
+import { short, shownIds } from "./shortids.js";
+import { clean, number, t } from "./text.js";
 import { Card, Pending, allValidators, explain, html, useNode } from "./ui.js";
 
 /** @import { Client, Status } from "./client.js" */
@@ -51,6 +52,8 @@ const shortened = /^([\da-f]{8,63})(?:\.{3})?$|^([\da-f]{6})\.{3}([\da-f]{4})$/;
 
 /** Nodes index only whole hashes. So, like `posnet block`, the page compares a shortened one with the newest blocks. */
 const comparedBlocks = 1000;
+/** Anyone can create accounts that look alike, and each costs three requests. */
+const maxCandidates = 10;
 
 /**
  * Reports whether a text is a shortened form of a hash or a key.
@@ -162,14 +165,22 @@ async function search(client, text) {
 
   const isBlock = height && height <= status.height && (height >= status.oldest || isFetching(status, height));
   if (isBlock) matches.push({ view: "block", id: height });
-  if (!matches.length && isAccount(text)) matches.push(...(await findId(client, text)));
+
+  const ids = isAccount(text) ? [text] : shownIds().filter((id) => abbreviates(text, id)).slice(0, maxCandidates);
+  if (!matches.length) matches.push(...(await Promise.all(ids.map((id) => findId(client, id)))).flat());
   if (!matches.length && shortened.test(text)) matches.push(...(await findShortenedBlocks(client, text)));
 
-  return { matches, status };
+  return { matches, status, ids };
 }
 
 /** @param {Match} match */
 const routeOf = ({ view, id }) => `#/${view}/${id}`;
+
+/** @param {Match} match */
+function labelOf({ view, id, name }) {
+  if (typeof id === "number") return t("block", { height: id });
+  return name ? `${t(view)} ${name} (${short(id)})` : html`${t(view)} <code>${id}</code>`;
+}
 
 /** @param {{id?: string, page?: string}} props */
 export function Search({ id = "", page }) {
@@ -189,20 +200,18 @@ export function Search({ id = "", page }) {
   }
   if (!data || only) return html`<${Pending} />`;
 
-  const { matches, status } = data;
+  const { matches, status, ids } = data;
   if (matches.length) {
     return html`
       <${Heading} facts=${facts} title=${t("searchSeveral")} />
-      <${Card}>${matches.map((m) => html`
-        <p><a href=${routeOf(m)}>${t(m.view, { height: m.id })} ${m.name && `${m.name} (${short(m.id)})`}</a></p>`)}
-      <//>`;
+      <${Card}>${matches.map((m) => html`<p><a href=${routeOf(m)}>${labelOf(m)}</a></p>`)}<//>`;
   }
 
-  const doubt = doubtOf(status, text);
+  const doubt = doubtOf(status, ids[0] ?? text);
   return html`
     <${Heading} facts=${facts} title=${t(doubt ? "searchUnsure" : "searchNothing")} lead=${doubt} />
     <${Card}>
       <p>${t("searchHelp", { height: number(status.height) })} ${status.params.guests && t("searchGuests")}</p>
-      ${isAccount(text) && html`<p><a href="#/account/${text}">${t("openAccount")}</a></p>`}
+      ${ids.length > 0 && html`<p><a href="#/account/${ids[0]}">${t("openAccount")}</a></p>`}
     <//>`;
 }

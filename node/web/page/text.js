@@ -39,5 +39,3 @@ export function clean(text) {
   const visible = [...line.replace(/(?!\p{Join_Control})[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, "")];
   return visible.length > longest ? `${visible.slice(0, longest - 1).join("")}…` : visible.join("");
 }
-
-export const short = (hex) => (hex.length > 12 ? `${hex.slice(0, 6)}…${hex.slice(-4)}` : hex);

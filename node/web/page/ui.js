@@ -5,7 +5,8 @@ import { blocks, node, staking, status, validators } from "./live.js";
 import { ConnectionError, GENESIS, VerificationError, devName, isKeyed, parseAccount, recordId } from "./client.js";
 import { hasStatus } from "./failover.js";
 import { guestColor, guestName } from "./names.js";
-import { clean, compose, hasText, language, number, short, t } from "./text.js";
+import { short } from "./shortids.js";
+import { clean, compose, hasText, language, number, t } from "./text.js";
 
 /** @import { Client, StakingValidator, ValidatorStatus } from "./client.js" */
 

@@ -10,7 +10,8 @@ import { PayButton, Unconfirmed, amountOf } from "./paybutton.js";
 import { ensureKey, key, messages, pay, payments, resume, showMessage } from "./payments.js";
 import { isProjector } from "./projector.js";
 import { Delegations, StakeForm } from "./delegations.js";
-import { clean, number, short, t } from "./text.js";
+import { short } from "./shortids.js";
+import { clean, number, t } from "./text.js";
 import { multilineText } from "./transfers.js";
 import { Card, Copy, CopyButton, Progress, accountName, explain, findAccount, html, useNode } from "./ui.js";
 

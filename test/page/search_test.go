@@ -1,0 +1,33 @@
+package page_test
+
+import (
+	"fmt"
+	"testing"
+)
+
+func TestSearchFindsTheShortIDsThatItShowed(t *testing.T) {
+	t.Parallel()
+
+	p, c := newTab(t), newListedChain(t, 3)
+	p.open(c.proxy.url + "#/block/1")
+	p.awaitText("→")
+
+	var links []struct{ Text, Hash string }
+	p.await("the records are shown", `document.querySelector(".records a")`)
+	p.must(`return [...document.querySelectorAll(".records a")].map((a) => ({ text: a.innerText, hash: a.hash }))`, &links)
+	if len(links) != 6 {
+		t.Fatalf("two transfers have the links %v", links)
+	}
+
+	p.visit("pool")
+	p.reload()
+	p.awaitText("Pool")
+	for _, link := range links {
+		id := link.Hash[len(link.Hash)-64:]
+
+		for _, text := range []string{link.Text, id[:8] + "…"} {
+			p.search(text)
+			p.await("the search finds "+text, fmt.Sprintf("location.hash === %q", link.Hash))
+		}
+	}
+}
