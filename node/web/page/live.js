@@ -269,10 +269,12 @@ async function follow(network) {
       await catchUp(client);
       await client.closed;
     } catch (error) {
-      if (error instanceof ResetError) return location.reload();
+      const isReset = error instanceof ResetError;
+      if (isReset) location.reload();
 
+      // The node may be busy. A reload needs time to finish, and another attempt if the user has canceled it.
       client?.close();
-      await new Promise((resolve) => setTimeout(resolve, refreshInterval)); // the node may be busy
+      await new Promise((resolve) => setTimeout(resolve, isReset ? fetchTimeout : refreshInterval));
     }
     node.value = null;
   }
