@@ -189,3 +189,16 @@ func TestPageLoadsOnceItsNameIsAllowed(t *testing.T) {
 	node.Start()
 	p.awaitText(makeBlocks)
 }
+
+func TestInterruptedRunSaysSo(t *testing.T) {
+	t.Parallel()
+
+	p, n := openSample(t, "single", withRule("pool.age >= duration('1h')"))
+	p.click(makeBlocks)
+	p.awaitText("Records in the pool: 1")
+
+	n.Nodes[0].Stop()
+	n.Nodes[0].Start()
+	p.locate(makeBlocks)
+	p.await("a message follows the button", `document.querySelector(".maker + [role=alert]")`)
+}

@@ -89,7 +89,12 @@ function stop() {
 }
 
 // A revert must leave the chain at its checkpoint. It begins with a lost connection.
-node.subscribe((client) => client || stop());
+node.subscribe((client) => {
+  if (client || !making.value) return;
+
+  stop();
+  failure.value = t("blocksInterrupted");
+});
 historyId.subscribe(() => (failure.value = ""));
 
 /**
