@@ -38,6 +38,7 @@ func TestUndelegateTakesWhatWasChosen(t *testing.T) {
 		p.singleClick(p.locate(button))
 		p.await("the error is under the form of "+button,
 			fmt.Sprintf(`document.querySelector("form:has([name=%s]) + [role=alert]")?.innerText.includes("5000")`, field))
+		p.assert("the error of the other form is gone", `document.querySelectorAll("[role=alert]").length === 1`)
 	}
 	p.must("location.reload()", nil)
 	p.await("the errors are gone", `!window.actions && document.querySelector(".position") && !document.querySelector("[role=alert]")`)

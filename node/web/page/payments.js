@@ -172,7 +172,7 @@ export async function pay(send, place, form) {
     },
   };
 
-  showMessage(place, "");
+  messages.value = {}; // an error under another form would seem to be about this payment
   setWaiting(place, true);
 
   let outcome = await send(network, options).catch((error) => {
