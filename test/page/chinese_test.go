@@ -92,7 +92,7 @@ func (p *tab) visitInChinese(n *inprocess.Network) {
 		"join":         "心率",
 		"search/无":     "未找到结果",
 		"account/无":    "请检查输入",
-		"record/0":     "请求有误",
+		"record/0":     "未找到结果",
 		"block/999999": "节点没有找到",
 	})
 

@@ -80,11 +80,11 @@ func TestWalletAcceptsNames(t *testing.T) {
 	completeBlock(t, node)
 	p.awaitText(`\s1,000 tokens`)
 
-	shop := client.AccountOf("Shop").String()
 	for _, test := range []struct{ receiver, shown string }{
 		{"zoe", "is not an account"},
 		{"Alice", `→ alice\s+7`},
-		{"label:Shop", "→ " + shop[:6]},
+		{"label:Shop", "→ label:Shop"},
+		{"0x" + client.AccountOf("Inn").String(), "→ " + client.AccountOf("Inn").String()[:6]},
 	} {
 		p.fill("receiver", test.receiver)
 		p.fill("amount", "7")

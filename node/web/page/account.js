@@ -1,5 +1,4 @@
 // One account: its balance, delegations and history.
-import { isLabel } from "./accounts.js";
 import { isKeyed } from "./client.js";
 import { History } from "./history.js";
 import { HoldingFigures, useHoldings } from "./holdings.js";
@@ -8,7 +7,7 @@ import { fairness } from "./live.js";
 import { guestName } from "./names.js";
 import { Awaited, isEpochWaiting } from "./notice.js";
 import { short } from "./shortids.js";
-import { clean, number, t } from "./text.js";
+import { number, t } from "./text.js";
 import { Card, Hash, Participant, Pending, Table, accountName, findAccount, html } from "./ui.js";
 
 /** @import { Delegation } from "./client.js" */
@@ -21,8 +20,7 @@ export function AccountView({ id, view }) {
 
   const { account, nonce, pendingNonce, queued = 0, delegations } = data;
   const keyed = isKeyed(account);
-  const known = isLabel(id) ? clean(id) : accountName(account);
-  const name = view === "guest" ? guestName(account) : known ?? short(account);
+  const name = view === "guest" ? guestName(account) : accountName(account) ?? short(account);
   const isValidator = delegations?.some((d) => d.validator === account);
 
   return html`

@@ -1,8 +1,8 @@
 // The request of a form in the API view. It stays text from the form to the node, and so does the response.
-import { expandName } from "./accounts.js";
 import { messageOf } from "./failover.js";
 import { compactJSON } from "./jsontext.js";
 import { httpAddress, websocketAddress } from "./connect.js";
+import { findAccount } from "./ui.js";
 
 /** @typedef {{ name: string, type: string }} Field An argument, with its type in the schema. */
 
@@ -14,11 +14,23 @@ import { httpAddress, websocketAddress } from "./connect.js";
  */
 
 /**
+ * Leaves a text that is no account to the node, whose error the view is there to show.
+ * @param {string} text
+ */
+function accountOrText(text) {
+  try {
+    return findAccount(text);
+  } catch {
+    return text;
+  }
+}
+
+/**
  * @param {Field} field
  * @param {string} text
  */
 function encodeValue({ name, type }, text) {
-  if (type === "string") return JSON.stringify(name === "account" ? expandName(text) : text);
+  if (type === "string") return JSON.stringify(name === "account" ? accountOrText(text) : text);
 
   try {
     JSON.parse(text);

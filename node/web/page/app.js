@@ -1,8 +1,9 @@
 // The page: navigation, and one view at a time by the URL's fragment.
 import { effect, render, signal } from "./vendor.js";
 import { lowerHex } from "./arguments.js";
+import { isKeyed } from "./client.js";
 import { blocks, historyId, start, status } from "./live.js";
-import { language, languages, t } from "./text.js";
+import { language, languages, t, withoutHexPrefix } from "./text.js";
 import { html } from "./ui.js";
 import { Banners, EventsView } from "./feed.js";
 import { keepFocus } from "./focus.js";
@@ -47,7 +48,7 @@ const viewsOfAHeight = ["block", "draw", "change"];
 const viewsOfAValidator = ["validator", "slash", "jail"];
 const viewsWithId = [...viewsOfAHeight, ...viewsOfAValidator, "record", "account", "guest"];
 
-const readPart = (text) => lowerHex(decodeURIComponent(text).replace(/^0x(?=[\da-f]{64}$)/i, ""));
+const readPart = (text) => lowerHex(withoutHexPrefix(decodeURIComponent(text)));
 
 function readPath() {
   try {
@@ -57,6 +58,7 @@ function readPath() {
 
     const needsHeight = viewsOfAHeight.includes(view) || (view === "rounds" && id);
     if (needsHeight && !/^\d+$/.test(id)) return ["search", id]; // a hash, for example
+    if (view === "record" && !isKeyed(id)) return ["search", id]; // a shortened id, for example
     if (viewsOfAValidator.includes(view)) return [view, id.toLowerCase(), page];
     if (view === "pool") return [view, "", id];
 

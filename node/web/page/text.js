@@ -39,3 +39,6 @@ export function clean(text) {
   const visible = [...line.replace(/(?!\p{Join_Control})[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, "")];
   return visible.length > longest ? `${visible.slice(0, longest - 1).join("")}…` : visible.join("");
 }
+
+/** Other chains write 0x before a key or a hash. */
+export const withoutHexPrefix = (text) => text.replace(/^0x(?=[\da-f]{64}$)/i, "");

@@ -1,12 +1,12 @@
 // Parts that the views share. Behind each chart is a table.
 import { computed, h, htm, signal, useEffect, useRef, useState } from "./vendor.js";
-import { findValidator } from "./accounts.js";
+import { findValidator, isLabel } from "./accounts.js";
 import { blocks, node, staking, status, validators } from "./live.js";
 import { ConnectionError, GENESIS, VerificationError, devName, isKeyed, parseAccount, recordId } from "./client.js";
 import { hasStatus } from "./failover.js";
 import { guestColor, guestName } from "./names.js";
 import { short } from "./shortids.js";
-import { clean, compose, hasText, language, number, t } from "./text.js";
+import { clean, compose, hasText, language, number, t, withoutHexPrefix } from "./text.js";
 
 /** @import { Client, StakingValidator, ValidatorStatus } from "./client.js" */
 
@@ -315,12 +315,18 @@ async function checkAuthor(reading) {
   }
 }
 
-/** Is like parseAccount, but also accepts the name of a validator. */
+/** The labels that the user has entered, by their accounts. An account does not reveal its label. */
+const enteredLabels = new Map();
+
+/** Is like parseAccount, but also accepts the name of a validator, and 0x before a key. It remembers labels. */
 export function findAccount(text) {
   const found = findValidator(allValidators.value, text);
 
   try {
-    return parseAccount(text);
+    const account = parseAccount(withoutHexPrefix(text));
+    if (isLabel(text)) enteredLabels.set(account, clean(text));
+
+    return account;
   } catch (error) {
     if (found) return found.key;
     throw error;
@@ -328,14 +334,14 @@ export function findAccount(text) {
 }
 
 /**
- * Returns the name of the faucet, a validator, a guest that the page knows, or a dev account.
+ * Returns the name of the faucet, a validator, a dev account, or a guest or label that the page knows.
  * @returns {string | undefined}
  */
 export function accountName(id) {
   if (id === GENESIS) return t("faucet");
   if (isKnownGuest(id)) return guestName(id);
 
-  return validatorName(id) ?? devName(id);
+  return validatorName(id) ?? devName(id) ?? enteredLabels.get(id);
 }
 
 /** A link to an account, by its name if it has one. */
