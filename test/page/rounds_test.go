@@ -107,7 +107,7 @@ func TestLiveViewKeepsTheFinishedRound(t *testing.T) {
 	}
 
 	n.Nodes[3].Stop()
-	p.awaitText(`agree on block 2\?.*Not connected: dave.*Precommits`)
+	p.awaitText(`agree on block 2\?.*Not connected now: dave.*Precommits`)
 	p.checkProblems()
 }
 
@@ -157,7 +157,7 @@ func TestHaltShowsWhoseVotesAreMissing(t *testing.T) {
 
 	n.Nodes[2].Stop()
 	n.Nodes[3].Stop()
-	p.awaitText(`Not connected: carol, dave\.`) // the height is idle
+	p.awaitText(`Not connected now: carol, dave\.`) // the height is idle
 
 	mint(t, n.Nodes[0].Dial())
 	p.awaitText(`No prevote from carol, dave\.`)

@@ -88,7 +88,7 @@ function responseText(text) {
   const start = text.slice(0, longest + 1);
   const shown = text.startsWith('{"') ? indentJSON(start) : start;
 
-  return shown.length > longest ? `${shown.slice(0, longest)}…` : shown;
+  return shown.length > longest ? `${shown.slice(0, longest)}…\n\n${t("responseCut")}` : shown;
 }
 
 function Request({ op, fields, needsConnection, example }) {

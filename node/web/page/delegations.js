@@ -1,11 +1,11 @@
 // The part of the wallet that stakes tokens.
 import { useState } from "./vendor.js";
-import { staking, status } from "./live.js";
+import { status } from "./live.js";
 import { Awaited, Message, isEpochWaiting } from "./notice.js";
 import { PayButton, Unconfirmed } from "./paybutton.js";
 import { ensureKey, messages, pay } from "./payments.js";
 import { clean, number, t } from "./text.js";
-import { Card, Participant, html } from "./ui.js";
+import { Card, Participant, allValidators, html } from "./ui.js";
 
 /** @import { Delegation } from "./client.js" */
 
@@ -18,7 +18,7 @@ export const Delegations = ({ delegations, head, epochEnd }) => delegations.leng
 
 /** @param {{ balance: number }} props */
 export function StakeForm({ balance }) {
-  const active = staking.value?.validators.filter((v) => v.state === "active") ?? [];
+  const active = allValidators.value.filter((v) => v.state === "active");
   const blocks = number(status.value?.params.staking?.unbondingBlocks ?? 0);
 
   /** @param {SubmitEvent & { currentTarget: HTMLFormElement }} event */
@@ -40,6 +40,7 @@ export function StakeForm({ balance }) {
             ${active.map((v) => html`
               <option key=${v.key} value=${v.key}>
                 ${t("validatorOffer", { name: clean(v.name), percent: v.commissionPercent })}
+                ${v.online === false && ` (${t("offline")})`}
               </option>`)}
           </select>
         </label>
