@@ -1,7 +1,7 @@
 // The list of validators, their connections, and evidence against them.
 import { Feed } from "./feed.js";
 import { Heading, KeyFigures } from "./layout.js";
-import { head, lastSeen, now, second, staking, status, validators } from "./live.js";
+import { head, lastSeen, now, second, sinceAtNode, staking, status, validators } from "./live.js";
 import { Awaited, isEpochWaiting } from "./notice.js";
 import { Quorum } from "./quorum.js";
 import { StakeShares } from "./shares.js";
@@ -68,10 +68,15 @@ function Connections({ peers }) {
   const list = [...validators.value].sort(byName);
   const byKey = new Map(peers.map((p) => [p.key, p]));
 
+  /** @param {ValidatorStatus} v */
+  const hasJustCome = (v) => v.online && sinceAtNode(byKey.get(v.key)?.since) < reportAge;
+
   /** @type {(a: ValidatorStatus, b: ValidatorStatus) => string[]} */
   const connection = (a, b) => {
     const hasJustLeft = !b.online && now.value - (lastSeen.get(b.key)?.at ?? 0) < reportAge;
-    const reported = a.online && !hasJustLeft ? byKey.get(a.key)?.connected?.includes(b.name) : undefined;
+    const isListed = byKey.get(a.key)?.connected?.includes(b.name);
+    const isOutdated = hasJustLeft || (!isListed && [a, b].some(hasJustCome));
+    const reported = a.online && !isOutdated ? isListed : undefined;
     const connected = a.key === status.value?.key ? byKey.get(b.key)?.online : reported;
 
     if (connected === undefined) return signs.unknown;
