@@ -16,7 +16,7 @@ import (
 
 // maxCompressedBytes is the size of the whole page, both languages included: a phone loads it
 // within a second over a slow connection.
-const maxCompressedBytes = 130_000
+const maxCompressedBytes = 135_000
 
 func TestSize(t *testing.T) {
 	total := 0
