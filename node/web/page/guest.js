@@ -13,7 +13,8 @@ import { number, t } from "./text.js";
 // In milliseconds. A full network evicts guests that were idle for a minute.
 const renewInterval = 15_000;
 
-const saved = storedPerNetwork("guest", { lease: /** @type {Lease | null} */ (null), balance: 10 });
+// A busy tab can miss the moment in which a lease is leaving, so hasLeft stores why it has ended.
+const saved = storedPerNetwork("guest", { lease: /** @type {Lease | null} */ (null), balance: 10, hasLeft: false });
 /** The idempotency key of an entry that has got no lease yet. The node may have one, whose response was lost. */
 const attempt = storedPerNetwork("attempt", /** @type {{ key?: string }} */ ({}));
 const confirmedToken = signal("");
@@ -29,7 +30,8 @@ export const guestMessage = signal(/** @type {unknown} */ (""));
 
 /** @param {Lease | null} lease */
 function setGuest(lease) {
-  saved.value = { lease, balance: lease?.balance ?? lastBalance.value };
+  const hasLeft = !lease && Boolean(guest.value?.leaving);
+  saved.value = { lease, balance: lease?.balance ?? lastBalance.value, hasLeft };
 }
 
 /** Names the validator with the most guests: only it can make room if one device holds many places there. */
@@ -146,7 +148,7 @@ function followGuest(old, lease) {
   if (old?.token === lease?.token) return;
 
   if (!lease) {
-    guestMessage.value = t(old?.leaving ? "sessionEnded" : "leaseEnded");
+    guestMessage.value = t(saved.value.hasLeft ? "sessionEnded" : "leaseEnded");
     return;
   }
 
