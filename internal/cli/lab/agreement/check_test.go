@@ -72,6 +72,7 @@ func TestRightServersMeetAll(t *testing.T) {
 		"slow messages":      {func() *model { return &model{lag: 3 * time.Second} }, 3 * time.Minute},
 		"builder that polls": {func() *model { return &model{lag: time.Second, buildInterval: builderInterval} }, 2 * time.Minute},
 		"no rule for ties":   {func() *model { return &model{breaksNoTie: true} }, time.Minute},
+		"waits five seconds": {func() *model { return &model{timeout: 5 * time.Second} }, time.Minute},
 		"refuses at first":   {func() *model { return &model{isWarming: true} }, time.Minute},
 	} {
 		for seed := range uint64(Servers) {

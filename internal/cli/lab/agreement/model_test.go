@@ -75,6 +75,7 @@ type model struct {
 	defect                 defect
 	lag, buildInterval     time.Duration // between two exchanges of state, and two runs of a builder that polls
 	breaksNoTie, isWarming bool          // neither is a mistake
+	timeout                time.Duration // if it is set, the servers drop the records whose messages take this long
 	staleFrom              int           // the id of the first record that a stale server gets late
 
 	mu      sync.Mutex
@@ -339,7 +340,10 @@ func (m *model) Hold() func() {
 	return func() {
 		m.locked(func() {
 			m.isApart = false
-			if m.defect == impatient && time.Since(start) >= 5*time.Second {
+
+			held := time.Since(start)
+			hasTimedOut := m.timeout > 0 && held >= m.timeout
+			if hasTimedOut || (m.defect == impatient && held > 4*time.Second) {
 				m.emptyPools()
 			}
 		})

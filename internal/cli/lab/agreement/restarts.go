@@ -12,8 +12,8 @@ import (
 // that a mistake in reconnecting always costs the same. Each server restarts in turn, or the mark of a fixed leader would depend on
 // its number.
 
-// maxDelay is the longest time that the assignment allows a message to take.
-const maxDelay = 5 * time.Second
+// maxDelay stays clear of the five seconds that a message may take. Otherwise a race would mark a server whose timeout is five seconds.
+const maxDelay = 4500 * time.Millisecond
 
 // restartAtRest sends nothing, because a new block would bring the chain to a server that does not fetch it.
 func (s *session) restartAtRest(ctx context.Context) error {
@@ -117,7 +117,7 @@ func (s *session) delayMessages(ctx context.Context) error {
 	release()
 	<-done
 
-	s.tell(phrase.Of("while the messages between the servers took five seconds:"))
+	s.tell(phrase.Of("while the messages between the servers took almost five seconds:"))
 	s.tellSent(merges...)
 	if err := judgeResponses(merges...); err != nil {
 		return err

@@ -186,7 +186,7 @@ var secondLab = [][2]string{
 		"closed all connections between the servers, and let the next handshake of each fail",
 		"关闭了服务器之间的所有连接，并让每条连接的下一次握手失败",
 	},
-	{"while the messages between the servers took five seconds:", "在服务器之间的消息需要五秒才能到达期间："},
+	{"while the messages between the servers took almost five seconds:", "在服务器之间的消息需要将近五秒才能到达期间："},
 	{
 		"server %d has sent a client a message that is no response, although the assignment forbids that: %s",
 		"服务器 %d 向客户端发送了一条不是响应的消息，而实验要求禁止这样做：%s",

@@ -18,9 +18,7 @@ const (
 	// maxConnections limits those of one link, so that a server cannot use up the files that the check may open.
 	maxConnections = 100
 
-	// maxEarlyWait is how long a connection waits for a server that does not listen yet. Without that wait, the order in which the
-	// servers come up would decide whose handshake fails. Without an end, servers that connect before they listen would wait for
-	// each other.
+	// maxEarlyWait is how long a server that does not listen yet waits for a peer that does not either.
 	maxEarlyWait = 3 * time.Second
 
 	// requestTimeout is how long a handshake that is to fail waits for its request.
@@ -36,6 +34,7 @@ type linkState struct {
 	wasTried    bool // since the cluster has started
 	hasWorked   bool // since both of its servers have started
 	failsNext   bool // the next handshake
+	hasGivenUp  bool // waiting for its target, since that has started
 }
 
 // links relay all traffic between the servers, so that a check can delay it, or cut it. A link keeps its address if
@@ -153,21 +152,53 @@ func (l *links) forward(ctx context.Context, id link, client net.Conn) {
 	relay.Join(ctx, heldConn{client, func() { l.awaitRelease(ctx) }}, server.(*net.TCPConn))
 }
 
-// dial waits for the server at the end of a link, unless the one at its beginning restarts.
+// dial waits for the server at the end of a link. Otherwise the order in which the servers come up would decide whose handshake fails.
+//
+// Servers that connect before they listen would wait for each other. So such a server waits only once, for maxEarlyWait.
+// The wait also ends if its server restarts.
 func (l *links) dial(ctx context.Context, id link) (server net.Conn, isConnected bool) {
 	origin := l.target(id.from)
-
-	poll(ctx, maxEarlyWait, func() bool {
+	isOver := func() bool {
 		if l.target(id.from) != origin {
 			return true
 		}
 
-		var err error
-		server, err = new(net.Dialer).DialContext(ctx, "tcp", l.target(id.to))
-		isConnected = err == nil
+		server, isConnected = connect(ctx, l.target(id.to))
 		return isConnected
-	})
+	}
+
+	if l.hasGivenUp(id) {
+		return connect(ctx, l.target(id.to))
+	}
+
+	for !poll(ctx, maxEarlyWait, isOver) {
+		probe, isListening := connect(ctx, origin)
+		if !isListening {
+			l.giveUp(id)
+			break
+		}
+		probe.Close()
+	}
 	return server, isConnected
+}
+
+func connect(ctx context.Context, address string) (conn net.Conn, isConnected bool) {
+	conn, err := new(net.Dialer).DialContext(ctx, "tcp", address)
+	return conn, err == nil
+}
+
+func (l *links) giveUp(id link) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	l.states[id].hasGivenUp = true
+}
+
+func (l *links) hasGivenUp(id link) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	return l.states[id].hasGivenUp
 }
 
 func (l *links) target(server int) string {
@@ -186,6 +217,7 @@ func (l *links) setTarget(server int, address string) {
 	for id, state := range l.states {
 		if id.from == server || id.to == server {
 			state.hasWorked = false
+			state.hasGivenUp = false
 		}
 	}
 }

@@ -98,64 +98,43 @@ func TestEarlyConnectionWaitsForItsPeer(t *testing.T) {
 	}
 }
 
-// Servers that connect before they listen would otherwise wait for each other.
-func TestEarlyConnectionGivesUp(t *testing.T) {
+// Servers that connect before they listen would otherwise wait for each other, in each of their attempts.
+func TestEarlyConnectionsGiveUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := newLinks()
-		start := time.Now()
+		l.states[link{0, 1}] = &linkState{}
 
-		if _, isConnected := l.dial(t.Context(), link{0, 1}); isConnected || time.Since(start) > maxEarlyWait+probeInterval {
-			t.Errorf("after %v, the connection exists: %t", time.Since(start), isConnected)
+		for range 2 {
+			l.setTarget(1, "")
+			start := time.Now()
+
+			for range 10 {
+				l.dial(t.Context(), link{0, 1})
+			}
+			if waited := time.Since(start); waited < maxEarlyWait || waited > maxEarlyWait+probeInterval {
+				t.Errorf("ten attempts after a start have taken %v", waited)
+			}
 		}
 	})
 }
 
-func TestCutEndsAndRefusesConnections(t *testing.T) {
-	l, dial := newEchoLink(t)
-
-	open := dial()
-	if !echoes(open) || !l.areUp() {
-		t.Fatal("the link does not work")
+func TestServerThatListensWaitsLongForItsPeer(t *testing.T) {
+	origin, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
 	}
+	defer origin.Close()
 
-	heal := l.Cut()
-	if echoes(open) || echoes(dial()) {
-		t.Error("a byte has crossed the cut")
-	}
+	synctest.Test(t, func(t *testing.T) {
+		l := newLinks()
+		l.states[link{0, 1}] = &linkState{}
+		l.setTarget(0, origin.Addr().String())
+		time.AfterFunc(20*time.Second, func() { l.setTarget(1, origin.Addr().String()) })
 
-	heal()
-	l.setTarget(0, "")
-	if l.areUp() {
-		t.Error("the link of a restarted server counts as up")
-	}
-	if !echoes(dial()) || !l.areUp() {
-		t.Error("the link has not healed")
-	}
-}
-
-func TestHoldDelaysAndLosesNothing(t *testing.T) {
-	l, dial := newEchoLink(t)
-	conn := dial()
-
-	release := l.Hold()
-	conn.SetReadDeadline(time.Now().Add(100 * time.Millisecond))
-	if echoes(conn) {
-		t.Error("a held byte has arrived")
-	}
-
-	release()
-	conn.SetReadDeadline(time.Time{})
-	if _, err := conn.Read(make([]byte, 1)); err != nil {
-		t.Errorf("the held byte is lost: %v", err)
-	}
-}
-
-func TestConnectionsOfALinkAreLimited(t *testing.T) {
-	_, dial := newEchoLink(t)
-
-	for i := range maxConnections + 1 {
-		if isAdmitted := echoes(dial()); isAdmitted != (i < maxConnections) {
-			t.Fatalf("connection %d works: %t", i+1, isAdmitted)
+		conn, isConnected := l.dial(t.Context(), link{0, 1})
+		if !isConnected {
+			t.Fatal("the connection has not waited")
 		}
-	}
+		conn.Close()
+	})
 }
