@@ -136,3 +136,23 @@ func TestOtherControlsShowThatTheyWait(t *testing.T) {
 	p.must(`HTMLAnchorElement.prototype.click = () => {}`, nil) // saves no file
 	p.checkWait("Download proof", "proof")
 }
+
+// A browser can wait for minutes on a silent network.
+func TestRequestStopsWaitingWithTheConnection(t *testing.T) {
+	t.Parallel()
+
+	p, x := newTab(t), newProxy(t, serveChain(t, explorerChain(), 1))
+	p.open(x.url + "#/api")
+	p.awaitText("unsubscribe")
+	p.must(findElement+`
+		for (const form of document.querySelectorAll(".operation")) form.open = form.querySelector("code").textContent === "pool";
+		await find(document, ".operation:not([open]) form", false);`, nil)
+
+	p.holdRequests(`"op":"pool"`)
+	p.click("Send")
+	p.await("the request waits", `document.querySelector("button[aria-busy=true]")`)
+
+	x.disconnect()
+	p.await("the view says that no response has come", `document.querySelector(".operation pre")`)
+	p.assert("the button is free", `!document.querySelector("button[aria-busy=true]")`)
+}

@@ -2,6 +2,8 @@
 import { messageOf } from "./failover.js";
 import { compactJSON } from "./jsontext.js";
 import { httpAddress, websocketAddress } from "./connect.js";
+import { node } from "./live.js";
+import { t } from "./text.js";
 import { findAccount } from "./ui.js";
 
 /** @typedef {{ name: string, type: string }} Field An argument, with its type in the schema. */
@@ -64,15 +66,25 @@ export function requestText(op, fields, values) {
 export function postRequest(request, receive) {
   let isStopped = false;
 
+  /** @type {Receiver} */
+  const end = (text, failed) => {
+    if (!isStopped) receive(text, failed);
+    isStopped = true;
+  };
+
   const post = async () => {
     const response = await fetch(httpAddress, { method: "POST", body: request });
     const text = await response.text();
-    if (!isStopped) receive(text || `status ${response.status}`, !response.ok); // a proxy may send no body
+    end(text || `status ${response.status}`, !response.ok); // a proxy may send no body
   };
-  post().catch((error) => isStopped || receive(messageOf(error), true));
+  post().catch((error) => end(messageOf(error), true));
+
+  // Only the page's main connection detects a silent network.
+  const stopWatching = node.subscribe((main) => main || end(t("responseLost"), true));
 
   return () => {
     isStopped = true;
+    stopWatching();
   };
 }
 
