@@ -157,6 +157,28 @@ func TestRetryReturnsTheFirstLease(t *testing.T) {
 	})
 }
 
+// A busy node lets both attempts wait before either has the key.
+func TestAttemptsThatWaitTogetherAddOneGuest(t *testing.T) {
+	withLease(t, func(t *testing.T, backend *leaseBackend, guests *console.Guests, _ message.Guest) {
+		backend.enter = func(_, _ uint64) error { return context.Canceled }
+		for start := time.Now(); time.Since(start) == 0; {
+			_, _ = guests.Lease(t.Context(), phone, 1, 60)
+		}
+		backend.enter = func(_, _ uint64) error { return nil }
+
+		var attempts sync.WaitGroup
+		var got [2]message.Guest
+		for i := range got {
+			attempts.Go(func() { got[i], _ = guests.LeaseOnce(t.Context(), "key", phone, 1, 60) })
+		}
+		attempts.Wait()
+
+		if got[0] != got[1] || got[0].Token == "" {
+			t.Errorf("the attempts got %+v", got)
+		}
+	})
+}
+
 // The first attempt fails in the end, as one does whose connection has closed.
 func TestConcurrentRetriesAddOneGuest(t *testing.T) {
 	backend := &leaseBackend{fakeBackend: newFakeBackend()}
