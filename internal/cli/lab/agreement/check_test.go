@@ -128,7 +128,7 @@ func TestOneMistakeFailsOneRequirement(t *testing.T) {
 
 		if i := strings.Index(tt.signs, "-"); i >= 0 {
 			r := o.Requirements[i]
-			if !strings.Contains(r.Reason, tt.quoted) || r.Hint == "" || r.Servers[2].Output[0] != "output 2" {
+			if !strings.Contains(r.Reason, tt.quoted) || r.Hint == "" || !slices.Equal(r.Servers[2].Output, []string{"output 2"}) {
 				t.Errorf("%s: got %+v, want a reason with %q", defect, r, tt.quoted)
 			}
 		}
