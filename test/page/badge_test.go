@@ -61,4 +61,9 @@ func TestStudentFindsNameAndLastWin(t *testing.T) {
 	phone.awaitText(ownGuest)
 	phone.assert("the page knows no block of the student", `!document.querySelector(".strip .own")`)
 	phone.assert("the last win is still shown", `/\d/.test(document.querySelector(".badge [role=status]").innerText)`)
+
+	// The class discusses the result after the draw has closed.
+	phone.click("Leave the draw")
+	phone.locate("Enter the draw")
+	phone.assert("name and last win outlast the lease", `/\d/.test(document.querySelector(".badge [role=status]").innerText)`)
 }

@@ -16,7 +16,8 @@ func TestTeacherRestartsTheCount(t *testing.T) {
 	p.awaitAudit(signal)
 
 	p.click("Count from now")
-	if from := integerOf(t, p.awaitText(`from block ([\d,]+)`)[1]); from <= int(signal) {
+	beginning := p.awaitText(`from block ([\d,]+)`)[1]
+	if from := integerOf(t, beginning); from <= int(signal) {
 		t.Errorf("the count begins at block %d, want one after %d", from, signal)
 	}
 	p.reload()
@@ -33,8 +34,14 @@ func TestTeacherRestartsTheCount(t *testing.T) {
 
 	// A wrong click loses nothing.
 	p.click("Continue")
+	p.locate("Count all draws")
+	p.assertNoText("Count from now")
 	p.click("Count all draws")
 	p.awaitText(`Balance 7\s`)
 	p.click("Keep result")
 	d.checkResult(p)
+
+	p.click("Continue")
+	p.click("Count from block " + beginning)
+	p.awaitText(`Expected\s+10\.0 : 1`)
 }

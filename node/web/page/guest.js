@@ -14,7 +14,8 @@ import { number, t } from "./text.js";
 const renewInterval = 15_000;
 
 // A busy tab can miss the moment in which a lease is leaving, so hasLeft stores why it has ended.
-const saved = storedPerNetwork("guest", { lease: /** @type {Lease | null} */ (null), balance: 10, hasLeft: false });
+/** @type {{ value: { lease: Lease | null, balance: number, hasLeft: boolean, session?: string } }} */
+const saved = storedPerNetwork("guest", { lease: null, balance: 10, hasLeft: false });
 /** The idempotency key of an entry that has got no lease yet. The node may have one, whose response was lost. */
 const attempt = storedPerNetwork("attempt", /** @type {{ key?: string }} */ ({}));
 const confirmedToken = signal("");
@@ -22,6 +23,8 @@ const confirmedToken = signal("");
 export const guest = computed(() => saved.value.lease);
 /** The balance of the last entry. A student who enters again stays in the same group. */
 export const lastBalance = computed(() => saved.value.balance);
+/** The session of the guest, also after it has left. */
+export const lastSession = computed(() => guest.value?.session ?? saved.value.session);
 /** Whether the node has confirmed the lease over the current connection. */
 export const confirmed = computed(() => confirmedToken.value === guest.value?.token);
 /** Whether the node has yet to respond to the form: to an entry, or to a new heart rate. */
@@ -31,7 +34,8 @@ export const guestMessage = signal(/** @type {unknown} */ (""));
 /** @param {Lease | null} lease */
 function setGuest(lease) {
   const hasLeft = !lease && Boolean(guest.value?.leaving);
-  saved.value = { lease, balance: lease?.balance ?? lastBalance.value, hasLeft };
+  const session = lease?.session ?? lastSession.value;
+  saved.value = { lease, balance: lease?.balance ?? lastBalance.value, hasLeft, session };
 }
 
 /** Names the validator with the most guests: only it can make room if one device holds many places there. */

@@ -2,9 +2,7 @@
 import { Bar } from "./bar.js";
 import { blocks, validators } from "./live.js";
 import { guestColor, guestName } from "./names.js";
-import {
-  beginResult, countAllDraws, countFromNow, isRestarted, longestStaying, tally, toggleCounting,
-} from "./tally.js";
+import { beginResult, countFromNow, longestStaying, restart, tally, toggleCounting, toggleRestart } from "./tally.js";
 import { number, t } from "./text.js";
 import { Card, download, html, sum } from "./ui.js";
 
@@ -101,14 +99,16 @@ function Beginning() {
   if (isKept) return null;
 
   /** @type {(label: string, action: () => void) => unknown} */
-  const button = (label, action) => html`<button class="button" onClick=${action}>${t(label)}</button>`;
+  const button = (label, action) => html`<button class="button" onClick=${action}>${label}</button>`;
   const isRunning = !hasEnded && guests.some((g) => !g.left);
 
+  // A new restart replaces the last one, so it must not be one slip away from that result.
+  const last = restart.value;
   return html`
     <div class="actions">
-      ${isRunning && button("countFromNow", countFromNow)}
-      ${hasEnded && button("beginResult", beginResult)}
-      ${isRestarted.value && button("countAllDraws", countAllDraws)}
+      ${isRunning && !last?.isApplied && button(t("countFromNow"), countFromNow)}
+      ${hasEnded && button(t("beginResult"), beginResult)}
+      ${last && button(t(last.isApplied ? "countAllDraws" : "countFrom", { height: number(last.from) }), toggleRestart)}
     </div>`;
 }
 

@@ -1,5 +1,7 @@
 // The view Join: guests take part in the draw from a phone.
-import { changeBpm, confirmed, enter, guest, guestMessage, isFormWaiting, lastBalance, leave } from "./guest.js";
+import {
+  changeBpm, confirmed, enter, guest, guestMessage, isFormWaiting, lastBalance, lastSession, leave,
+} from "./guest.js";
 import { lastWin } from "./lastwin.js";
 import { fairness, second, stale, status } from "./live.js";
 import { guestColor, guestName, otherGuestNames } from "./names.js";
@@ -41,6 +43,7 @@ export function Join() {
 
   return html`
     ${own ? html`<${Chances} own=${own} />` : heading}
+    ${!own && lastSession.value && html`<${Badge} session=${lastSession.value} />`}
     <${Card}>
       <form class="fields" onSubmit=${submit}>
         ${!own && html`<${Field} name="balance" min="1" max=${most} defaultValue=${balance} />`}

@@ -33,12 +33,18 @@ const empty = { from: 1, height: 0, guests: [], peak: 0, auditFrom: 1, hasEnded:
 // They are stored separately, so that a tab that counts cannot undo a click in another tab.
 const counted = storedPerNetwork("count", empty);
 const kept = storedPerNetwork("tally", { ...empty, isKept: false });
-const baseline = storedPerNetwork("baseline", /** @type {{ tally?: Tally }} */ ({}));
+const baseline = storedPerNetwork("baseline", /** @type {{ tally?: Tally, isApplied?: boolean }} */ ({}));
 
-/** Whether the user has restarted the count. */
-export const isRestarted = computed(() => Boolean(baseline.value.tally));
+/** The first block of the count that the user has restarted, and whether the result begins there. */
+export const restart = computed(() => {
+  const { tally: earlier, isApplied } = baseline.value;
+  return earlier && { from: earlier.height + 1, isApplied };
+});
 
-const running = computed(() => (baseline.value.tally ? subtract(counted.value, baseline.value.tally) : counted.value));
+const running = computed(() => {
+  const { tally: earlier, isApplied } = baseline.value;
+  return earlier && isApplied ? subtract(counted.value, earlier) : counted.value;
+});
 
 /** The result that the page shows. */
 export const tally = computed(() => (kept.value.isKept ? kept.value : { ...running.value, isKept: false }));
@@ -148,16 +154,17 @@ export function toggleCounting() {
 }
 
 export function countFromNow() {
-  baseline.value = { tally: counted.value };
+  baseline.value = { tally: counted.value, isApplied: true };
 }
 
-export function countAllDraws() {
-  baseline.value = {};
+/** Switches between the restarted count and all draws. */
+export function toggleRestart() {
+  baseline.value = { ...baseline.value, isApplied: !baseline.value.isApplied };
 }
 
 /** Replaces a tally that has ended with the draws that the node still has. */
 export function beginResult() {
-  countAllDraws();
+  baseline.value = {};
   counted.value = fairness.value ? addReport(empty, fairness.value).next : empty;
 }
 
