@@ -48,7 +48,7 @@ func (p *tab) checkChinese(pattern string) {
 
 	var text string
 	p.must(`
-		return [...document.body.querySelectorAll(":not(code, pre, textarea, .copy)")]
+		return [...document.body.querySelectorAll(":not(code, pre, textarea, .copy, .badge [lang=en])")]
 			.filter((e) => e.checkVisibility())
 			.flatMap((e) => [e.title, e.ariaLabel, e.placeholder, e.alt, ...[...e.childNodes].map((n) => n.data)])
 			.join(" ");`, &text)

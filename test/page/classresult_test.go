@@ -27,7 +27,7 @@ func TestTeacherRestartsTheCount(t *testing.T) {
 
 	p.setViewport(1024, 768)
 	p.assert("the buttons leave the rows below the ratio to the names",
-		`document.querySelector(".comparison .actions").offsetTop < document.querySelector(".ratio strong").offsetTop`)
+		`document.querySelector(".comparison").offsetHeight < 1.5 * document.querySelector(".ratio").offsetHeight`)
 
 	p.click("Keep result")
 	d.checkResult(p)

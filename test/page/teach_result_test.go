@@ -25,7 +25,7 @@ func (c *class) checkResult() {
 
 // outstayClass lets one student stay in the draw alone, and then enter under other names with another balance.
 func (c *class) outstayClass() {
-	c.says("The page also keeps the result by itself when half of the class has left.")
+	c.says("The page also keeps the result by itself if the draws continue after half of the class has left.")
 	c.stopRenewing()
 	api := c.dial()
 	for _, token := range c.leases {
