@@ -87,11 +87,11 @@ func TestReleasedPagesOpen(t *testing.T) {
 
 func TestMergedPagesPrintOnlyTheirText(t *testing.T) {
 	for name, tt := range map[string]struct{ has, lacks string }{
-		"kubectl-plugin":                 {"kubectl_complete-posnet", "helm uninstall"},
-		"docs/line-console.md":           {"nc localhost 9090", "0xF4240"},
-		"manifest-files":                 {"0xF4240", "nc localhost 9090"},
-		"reference/node-process#probes":  {"/healthz", "peersFile"},
-		"docs/reference/node-process.md": {"peersFile", "192.0.2.11"},
+		"kubectl-plugin":                {"kubectl_complete-posnet", "helm uninstall"},
+		"line-console.md":               {"nc localhost 9090", "0xF4240"},
+		"manifest-files":                {"0xF4240", "nc localhost 9090"},
+		"reference/node-process#probes": {"/healthz", "peersFile"},
+		"reference/node-process.md":     {"peersFile", "192.0.2.11"},
 	} {
 		if text, err := printPage(name); err != nil || !strings.Contains(text, tt.has) || strings.Contains(text, tt.lacks) {
 			t.Errorf("%s prints %.80q with the error %v", name, text, err)
