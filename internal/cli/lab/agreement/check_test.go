@@ -92,7 +92,7 @@ func TestOneMistakeFailsOneRequirement(t *testing.T) {
 	for defect, tt := range map[defect]struct{ signs, quoted string }{
 		neverListens: {"-bbbbbb", "server 1"},
 		refuses:      {"+-bbbbb", "503"},
-		noGossip:     {"+-bbbbb", "server 0 lacks #1"},
+		noGossip:     {"+-bbbbb", "server 1 lacks #1"},
 		flaky:        {"+-bbbbb", "#1"},
 		echo:         {"+-bbbbb", "#1"},
 		newTime:      {"+-+++++", `"t" of #1`},

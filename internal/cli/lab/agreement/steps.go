@@ -49,14 +49,17 @@ func (s *session) skipPages(ctx context.Context) {
 	}
 }
 
-// playPools sends a record to each server. Three records would make a block, so the servers restart after the first one.
+// playPools first lets two records cross. Then it sends two in turn, which wait for the third one of blocks.
+//
+// Records that have crossed are in another order in each pool. Their blocks would differ, and a mistake of once would fail blocks.
+// So the servers restart in between.
 func (s *session) playPools(ctx context.Context) error {
 	if s.options.Control != nil {
-		first, err := s.deliver(ctx, s.at(1), 1)
+		crossing, err := s.deliverCrossing(ctx, s.at(0), s.at(1))
 		if err != nil {
 			return err
 		}
-		if err := s.awaitPools(ctx, first); err != nil {
+		if err := s.awaitPools(ctx, crossing); err != nil {
 			return err
 		}
 
@@ -67,33 +70,37 @@ func (s *session) playPools(ctx context.Context) error {
 		s.amount = 0
 	}
 
-	records, err := s.deliverTwo(ctx)
-	if err == nil {
-		err = s.awaitPools(ctx, records)
+	var records []*record
+	for _, server := range []int{s.at(0), s.at(2)} {
+		next, err := s.deliver(ctx, server, 1)
+		if err != nil {
+			return err
+		}
+
+		records = append(records, next...)
+		if err := s.awaitPools(ctx, records); err != nil {
+			return err
+		}
 	}
 
-	if err == nil {
-		s.waiting = records
-	}
-	return err
+	s.waiting = records
+	return nil
 }
 
 func (s *session) awaitPools(ctx context.Context, records []*record) error {
 	return s.await(ctx, s.effectTimeout(), func(views []view) *mistake { return judgePools(views, records) })
 }
 
-// deliverTwo lets the records cross on their way. Otherwise, a race would decide whether they do.
-func (s *session) deliverTwo(ctx context.Context) ([]*record, error) {
-	if s.options.Control != nil {
-		defer s.holdAtMost(soloTime)()
-	}
+// deliverCrossing sends a record to each of two servers, before either has the other's. Otherwise a race would decide that.
+func (s *session) deliverCrossing(ctx context.Context, a, b int) ([]*record, error) {
+	defer s.holdAtMost(soloTime)()
 
-	first, err := s.deliver(ctx, s.at(0), 1)
+	first, err := s.deliver(ctx, a, 1)
 	if err != nil {
 		return nil, err
 	}
 
-	second, err := s.deliver(ctx, s.at(2), 1)
+	second, err := s.deliver(ctx, b, 1)
 	return append(first, second...), err
 }
 
@@ -108,7 +115,7 @@ func (s *session) playBlocks(ctx context.Context) error {
 	}
 
 	for range blindRounds {
-		records, err := s.deliverTwo(ctx)
+		records, err := s.deliverCrossing(ctx, s.at(0), s.at(2))
 		if err != nil {
 			return err
 		}
