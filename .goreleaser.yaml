@@ -16,7 +16,7 @@ builds:
     main: ./cmd/posnet
     binary: posnet
     env: [CGO_ENABLED=0]
-    flags: [-trimpath, -buildvcs=false, "-pgo={{ .Env.RELEASE_PGO }}"]
+    flags: [-trimpath, -buildvcs=false]
     ldflags: ["-s -w -X main.version={{ .Version }}"]
     mod_timestamp: "{{ .Env.SOURCE_DATE_EPOCH }}"
     hooks:

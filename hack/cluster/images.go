@@ -72,8 +72,7 @@ const imageRepository = "posnet/posnet"
 func (h *Host) BuildImage(ctx context.Context, version string) (Image, error) {
 	h.LogStep("building the image of posnet %s (3 min the first time)", version)
 	built := Image{Repository: imageRepository, Tag: version}
-	// Profile-guided optimization would add minutes to the first build.
-	args := []string{"--silent", "image", "VERSION=" + version, "IMAGE=" + built.String(), "PGO=off"}
+	args := []string{"--silent", "image", "VERSION=" + version, "IMAGE=" + built.String()}
 	if _, err := h.output(ctx, "make", args...); err != nil {
 		return Image{}, err
 	}

@@ -127,7 +127,6 @@ var otherTargets = map[string]string{
 	"bench-helpers":  "a measurement",
 	"bench-costs":    "a measurement",
 	"scale":          "a measurement",
-	"pgo":            "a measurement",
 }
 
 func TestLongRunHasEachTargetThatTests(t *testing.T) {

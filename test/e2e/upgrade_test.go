@@ -231,7 +231,7 @@ func (w *suite) buildPreviousRelease(t *testing.T) string {
 	source := t.TempDir()
 	must(t, releasetest.Extract(t.Context(), w.host.SourcePath(), *upgradeFrom, source))
 
-	// Profile-guided optimization would compile the node and all its libraries again.
+	// Releases up to 0.9.0 use profile-guided optimization, which would compile the node and all its libraries again.
 	build := exec.CommandContext(t.Context(), "make", "-C", source, "image", "PGO=off",
 		"VERSION="+*upgradeFrom, "IMAGE="+previousImage().String())
 	if out, err := build.CombinedOutput(); err != nil {

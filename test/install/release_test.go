@@ -54,7 +54,7 @@ func TestRelease(t *testing.T) {
 	c := newCheckout(t)
 
 	// Without the profile, the compiler finds all packages in the build cache.
-	c.mustRun(t, "make", "release", "PLATFORMS="+hostPlatform, "PGO=off", "VERSION="+release.Version, keepNodeModules)
+	c.mustRun(t, "make", "release", "PLATFORMS="+hostPlatform, "VERSION="+release.Version, keepNodeModules)
 
 	t.Run("files", c.testFiles)
 	t.Run("archive", c.testArchive)
