@@ -46,7 +46,7 @@ var someProcessorTime = atLeast(1e-6)
 var healthyPanels = map[string]rows{
 	heightPanel:                     {single: atLeast(10)},
 	"network.json, Online stake, A": {single: exactly(1)},
-	"network.json, Suspended, A":    {single: exactly(0)},
+	"network.json, Hibernated, A":   {single: exactly(0)},
 	"network.json, Problems, A": {
 		"Stalled": exactly(0), "Degraded": exactly(0), "QuorumLost": exactly(0), "Diverged": exactly(0), "StorageLow": exactly(0),
 		"ValidatorJailed": exactly(0), "ValidatorBanned": exactly(0),
@@ -73,8 +73,8 @@ var healthyPanels = map[string]rows{
 }
 
 var suspendedPanels = map[string]rows{
-	"network.json, Suspended, A": {single: exactly(1)},
-	lagPanel:                     {},
+	"network.json, Hibernated, A": {single: exactly(1)},
+	lagPanel:                      {},
 }
 
 var punishedPanels = map[string]rows{
