@@ -18,8 +18,8 @@ type Reset struct {
 	Snapshot string `json:"snapshot,omitempty"`
 
 	// afterSnapshot is the name of a PosSnapshot in the same namespace. The reset waits until that snapshot exists and has
-	// saved the chain, so that one commit can contain both. If the chain has grown since the snapshot, the reset waits unless that
-	// is recent: saved no earlier than a minute before the request, and within the last 15 minutes.
+	// saved the chain, so that one commit can contain both. If the chain has grown since, the reset accepts only a recent
+	// snapshot. It must be saved at most a minute before the request, and within the last 15 minutes.
 	// After the reset, the ConfigMap with the accounts stays even if the PosSnapshot is deleted.
 	// +optional
 	// +kubebuilder:validation:MinLength=1

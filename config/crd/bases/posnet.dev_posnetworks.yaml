@@ -719,13 +719,13 @@ spec:
                   It has no effect on a laptop.
                 properties:
                   afterSnapshot:
-                    description: 'afterSnapshot is the name of a PosSnapshot in the
+                    description: afterSnapshot is the name of a PosSnapshot in the
                       same namespace. The reset waits until that snapshot exists and
                       has saved the chain, so that one commit can contain both. If
-                      the chain has grown since the snapshot, the reset waits unless
-                      that is recent: saved no earlier than a minute before the request,
-                      and within the last 15 minutes. After the reset, the ConfigMap
-                      with the accounts stays even if the PosSnapshot is deleted.'
+                      the chain has grown since, the reset accepts only a recent snapshot.
+                      It must be saved at most a minute before the request, and within
+                      the last 15 minutes. After the reset, the ConfigMap with the
+                      accounts stays even if the PosSnapshot is deleted.
                     maxLength: 50
                     minLength: 1
                     type: string
