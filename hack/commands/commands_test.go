@@ -175,3 +175,13 @@ func TestTextToMarkdown(t *testing.T) {
 		}
 	}
 }
+
+func TestFormsOfAnAccountStandOnce(t *testing.T) {
+	local := parseSend(t, localName, strings.Replace(sendHelp, "\nUsage:", "\nACCOUNT can be:\n  - a label\n\nUsage:", 1))
+
+	got := render(local, []*command{{program: pluginName}})
+	before, after, _ := strings.Cut(got, "### posnet send")
+	if !strings.Contains(before, "- a label") || strings.Contains(after, "- a label") || !strings.Contains(after, "](#accounts)") {
+		t.Errorf("the command does not link to the forms:\n%s", got)
+	}
+}
