@@ -12,7 +12,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/lab/phrase"
 	"github.com/posnet/posnet/internal/cli/lab/requirements"
 	"github.com/posnet/posnet/internal/cli/testreport"
-	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 func (m *model) options() Options {
@@ -46,6 +46,24 @@ func checkModel(t *testing.T, m *model, change func(*Options, context.CancelFunc
 	return outcome, elapsed
 }
 
+type checked struct {
+	outcome requirements.Outcome
+	elapsed time.Duration
+}
+
+// checkedDefects lets several tests look at one check, because each takes thousands of requests.
+var checkedDefects = map[defect]checked{}
+
+func checkDefect(t *testing.T, d defect) (requirements.Outcome, time.Duration) {
+	c, isKnown := checkedDefects[d]
+	if !isKnown {
+		c.outcome, c.elapsed = checkModel(t, &model{defect: d}, nil)
+		checkedDefects[d] = c
+	}
+
+	return c.outcome, c.elapsed
+}
+
 // summarize has a sign for each requirement: + met, - not met, b blocked by a mistake, ? undecided.
 func summarize(o requirements.Outcome) (signs string) {
 	for _, r := range o.Requirements {
@@ -75,7 +93,7 @@ func TestRightServersMeetAll(t *testing.T) {
 		"waits five seconds": {func() *model { return &model{timeout: 5 * time.Second} }, time.Minute},
 		"refuses at first":   {func() *model { return &model{isWarming: true} }, time.Minute},
 	} {
-		for seed := range uint64(Servers) {
+		for seed := range suitetest.ByTier[uint64](t, 1, Servers) {
 			m := tt.newModel()
 			o, elapsed := checkModel(t, m, func(o *Options, _ context.CancelFunc) { o.Seed = seed })
 			if summarize(o) != "+++++++" || elapsed > tt.limit {
@@ -120,7 +138,7 @@ func TestOneMistakeFailsOneRequirement(t *testing.T) {
 		sharesData:   {"???????", ""},
 		keepsData:    {"???????", ""},
 	} {
-		o, elapsed := checkModel(t, &model{defect: defect}, nil)
+		o, elapsed := checkDefect(t, defect)
 		if got := summarize(o); got != tt.signs || elapsed > 5*time.Minute {
 			t.Errorf("%s: after %v, got %s, want %s: %+v", defect, elapsed, got, tt.signs, o)
 			continue
@@ -137,7 +155,7 @@ func TestOneMistakeFailsOneRequirement(t *testing.T) {
 
 // A race decides when a late record arrives, and must not decide the mark.
 func TestDuplicateCostsOnceWheneverItAppears(t *testing.T) {
-	for id := 1; ; id += 8 {
+	for id := 1; ; id += suitetest.ByTier(t, 16, 4) {
 		m := &model{defect: stale, staleFrom: id}
 		o, _ := checkModel(t, m, nil)
 		if !m.hasRepeated {
@@ -155,7 +173,7 @@ func TestDuplicateCostsOnceWheneverItAppears(t *testing.T) {
 
 func TestNewsForClientsGetsANote(t *testing.T) {
 	for defect, notes := range map[defect]int{"": 0, tellsClients: 1} {
-		o, _ := checkModel(t, &model{defect: defect}, nil)
+		o, _ := checkDefect(t, defect)
 
 		if summarize(o) != "+++++++" || len(o.Notes) != notes {
 			t.Errorf("%q: got %s and the notes %q", defect, summarize(o), o.Notes)
@@ -172,7 +190,7 @@ func TestBuildersThatPollMakeRivalBlocks(t *testing.T) {
 }
 
 func TestReportBeginsBeforeTheFirstDifference(t *testing.T) {
-	o, _ := checkModel(t, &model{defect: neverAdopts}, nil)
+	o, _ := checkDefect(t, neverAdopts)
 
 	failed := o.Requirements[3]
 	for server, own := range []string{"#4 #5 #6", "#7 #8 #9", "#10 #11 #12"} {
@@ -191,7 +209,7 @@ func TestReportBeginsBeforeTheFirstDifference(t *testing.T) {
 
 func TestReportShowsTheOffendingRecords(t *testing.T) {
 	for defect, count := range map[defect]int{overdraws: 2, repeats: 1, ownHashes: 1, neverCleans: 1, ignoresTime: 1, keepsRefused: 1} {
-		o, _ := checkModel(t, &model{defect: defect}, nil)
+		o, _ := checkDefect(t, defect)
 
 		failed := o.Requirements[strings.Index(summarize(o), "-")]
 		shown := strings.FieldsFunc(failed.Servers[0].Ledger.String(), func(r rune) bool { return strings.ContainsRune(" []", r) })
@@ -211,7 +229,7 @@ func TestReportShowsTheOffendingRecords(t *testing.T) {
 func TestLossesHaveTheirOwnHints(t *testing.T) {
 	defectsByHint := map[string][]defect{}
 	for _, d := range []defect{losesRecords, ignoresTime, eager, emptiesPools, impatient} {
-		o, _ := checkModel(t, &model{defect: d}, nil)
+		o, _ := checkDefect(t, d)
 
 		hint := o.Requirements[strings.Index(summarize(o), "-")].Hint
 		if defectsByHint[hint] = append(defectsByHint[hint], d); len(defectsByHint[hint]) > 1 {
@@ -235,7 +253,7 @@ func TestCheckByURL(t *testing.T) {
 }
 
 func TestInterruptionBlamesNoServer(t *testing.T) {
-	for after := time.Second / 2; ; after += 2 * time.Second {
+	for after := time.Second / 2; ; after += suitetest.ByTier(t, 4*time.Second, time.Second) {
 		o, _ := checkModel(t, &model{}, func(_ *Options, cancel context.CancelFunc) { time.AfterFunc(after, cancel) })
 
 		signs := summarize(o)
