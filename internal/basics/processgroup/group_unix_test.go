@@ -89,7 +89,7 @@ func TestFailedStartReturns(t *testing.T) {
 
 func TestMissingInterpreterIsNotAMissingProgram(t *testing.T) {
 	dir := t.TempDir()
-	absent := filepath.Join(dir, "absent")
+	const absent = "/absent/interpreter" // not below dir, whose path can have a space
 
 	for script, want := range map[string]string{
 		"#!/usr/bin/env sh\r\n":     "carriage return",
