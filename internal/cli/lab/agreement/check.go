@@ -167,7 +167,7 @@ func (s *session) playSteps(ctx context.Context, r requirement) error {
 
 	for _, current := range r.steps {
 		s.begin(r.name, current)
-		if err := current.play(s, ctx); err != nil {
+		if err := current.play(script{s}, ctx); err != nil {
 			return err
 		}
 	}

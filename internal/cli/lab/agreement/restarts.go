@@ -16,7 +16,7 @@ import (
 const maxDelay = 4500 * time.Millisecond
 
 // restartAtRest sends nothing, because a new block would bring the chain to a server that does not fetch it.
-func (s *session) restartAtRest(ctx context.Context) error {
+func (s script) restartAtRest(ctx context.Context) error {
 	if err := s.buildBlock(ctx); err != nil {
 		return err
 	}
@@ -37,7 +37,7 @@ func (s *session) restartAtRest(ctx context.Context) error {
 	return nil
 }
 
-func (s *session) startAgain(ctx context.Context, server int) error {
+func (s script) startAgain(ctx context.Context, server int) error {
 	s.tell(phrase.Of("restarted server %d without its data", server))
 	if err := s.start(server); err != nil {
 		return err
@@ -46,14 +46,14 @@ func (s *session) startAgain(ctx context.Context, server int) error {
 	return s.awaitListening(ctx, server)
 }
 
-func (s *session) buildBlock(ctx context.Context) error {
+func (s script) buildBlock(ctx context.Context) error {
 	if _, err := s.deliver(ctx, s.at(0), blockSize); err != nil {
 		return err
 	}
 	return s.settle(ctx)
 }
 
-func (s *session) failHandshakes(ctx context.Context) error {
+func (s script) failHandshakes(ctx context.Context) error {
 	defer s.options.Control.BreakHandshakes()()
 	s.tell(phrase.Of("closed all connections between the servers, and let the next handshake of each fail"))
 
@@ -62,7 +62,7 @@ func (s *session) failHandshakes(ctx context.Context) error {
 }
 
 // restartInUse leaves a record waiting in all pools, and sends a block's worth to the restarted server before it can know the chain.
-func (s *session) restartInUse(ctx context.Context) error {
+func (s script) restartInUse(ctx context.Context) error {
 	for role := range s.clients {
 		waiting, err := s.deliver(ctx, s.at(role+1), 1)
 		if err != nil {
@@ -85,7 +85,7 @@ func (s *session) restartInUse(ctx context.Context) error {
 	return nil
 }
 
-func (s *session) restartAndSend(ctx context.Context, server int) error {
+func (s script) restartAndSend(ctx context.Context, server int) error {
 	s.options.Control.Stop(server)
 
 	// A server may fetch the chain before it listens, so the delay must end by itself.
@@ -105,7 +105,7 @@ func (s *session) restartAndSend(ctx context.Context, server int) error {
 }
 
 // delayMessages sends too few records for a block to each server, so that all must cross. Each server may refuse its record.
-func (s *session) delayMessages(ctx context.Context) error {
+func (s script) delayMessages(ctx context.Context) error {
 	merges := s.mintsForAll(1)
 	for _, m := range merges {
 		m.explainLoss(phrase.Of("A message can take five seconds. If you stop waiting for a peer, keep the record, and send it again."))

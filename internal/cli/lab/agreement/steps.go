@@ -10,7 +10,10 @@ import (
 	"github.com/posnet/posnet/internal/cli/lab/phrase"
 )
 
+// script has the steps of the assignment. It decides what to send and to disturb, and its session sends, waits and reports.
+//
 // Each step begins and ends with settled servers. Only pools leaves its two records to blocks.
+type script struct{ *session }
 
 const (
 	// spreadTime is how long the assignment allows for passing on a record.
@@ -21,7 +24,7 @@ const (
 	blindRounds = 6
 )
 
-func (s *session) playConnect(ctx context.Context) error {
+func (s script) playConnect(ctx context.Context) error {
 	if s.options.Control != nil {
 		return s.await(ctx, s.options.Timeout, func([]view) *mistake { return nil })
 	}
@@ -39,7 +42,7 @@ func (s *session) playConnect(ctx context.Context) error {
 }
 
 // skipPages lets the views begin at the end of a chain that comes in pages, as that of a posnet network does.
-func (s *session) skipPages(ctx context.Context) {
+func (s script) skipPages(ctx context.Context) {
 	for deadline := time.Now().Add(s.options.Timeout); time.Now().Before(deadline); {
 		page, err := readPage(ctx, s.clients[0], s.firstBlock)
 		if err != nil || !page.IsPaged || len(page.Blocks) == 0 {
@@ -53,7 +56,7 @@ func (s *session) skipPages(ctx context.Context) {
 //
 // Records that have crossed are in another order in each pool. Their blocks would differ, and a mistake of once would fail blocks.
 // So the servers restart in between.
-func (s *session) playPools(ctx context.Context) error {
+func (s script) playPools(ctx context.Context) error {
 	if s.options.Control != nil {
 		crossing, err := s.deliverCrossing(ctx, s.at(0), s.at(1))
 		if err != nil {
@@ -87,12 +90,12 @@ func (s *session) playPools(ctx context.Context) error {
 	return nil
 }
 
-func (s *session) awaitPools(ctx context.Context, records []*record) error {
+func (s script) awaitPools(ctx context.Context, records []*record) error {
 	return s.await(ctx, s.effectTimeout(), func(views []view) *mistake { return judgePools(views, records) })
 }
 
 // deliverCrossing sends a record to each of two servers, before either has the other's. Otherwise a race would decide that.
-func (s *session) deliverCrossing(ctx context.Context, a, b int) ([]*record, error) {
+func (s script) deliverCrossing(ctx context.Context, a, b int) ([]*record, error) {
 	defer s.holdAtMost(soloTime)()
 
 	first, err := s.deliver(ctx, a, 1)
@@ -108,7 +111,7 @@ func (s *session) deliverCrossing(ctx context.Context, a, b int) ([]*record, err
 //
 // If the pools are wrong, the servers may only hide their records, and can earn the other points. Or they lose and repeat records by
 // chance, and one lucky block must not decide the mark. Several blocks tell these apart.
-func (s *session) playBlocks(ctx context.Context) error {
+func (s script) playBlocks(ctx context.Context) error {
 	if records := s.waiting; records != nil {
 		s.waiting = nil
 		return s.completeBlock(ctx, records)
@@ -130,7 +133,7 @@ func (s *session) playBlocks(ctx context.Context) error {
 }
 
 // completeBlock adds no mint before each server has its block. Otherwise, a right chain could split the three records.
-func (s *session) completeBlock(ctx context.Context, records []*record) error {
+func (s script) completeBlock(ctx context.Context, records []*record) error {
 	third, err := s.deliver(ctx, s.at(1), 1)
 	if err != nil {
 		return err
@@ -144,7 +147,7 @@ func (s *session) completeBlock(ctx context.Context, records []*record) error {
 }
 
 // playOnce first lets each server build its own block. Then each gets too few for that, so the records cross.
-func (s *session) playOnce(ctx context.Context) error {
+func (s script) playOnce(ctx context.Context) error {
 	for _, count := range []int{blockSize, blockSize - 1} {
 		if err := s.race(ctx, s.mintsForAll(count)...); err != nil {
 			return err
@@ -158,7 +161,7 @@ func (s *session) playOnce(ctx context.Context) error {
 }
 
 // payEqualAmounts sends one mint three times: the second time when the chain has it, and the third time while it waits in a pool.
-func (s *session) payEqualAmounts(ctx context.Context) error {
+func (s script) payEqualAmounts(ctx context.Context) error {
 	original := s.mints(s.at(0), 1)
 	original.explainLoss(phrase.Of("Equal payments with different t are different records. " +
 		"Compare sender, receiver, amount and t, in the pool and in the chain."))
@@ -179,14 +182,14 @@ func (s *session) payEqualAmounts(ctx context.Context) error {
 	return s.settle(ctx)
 }
 
-func (s *session) postOne(ctx context.Context, m *merge) error {
+func (s script) postOne(ctx context.Context, m *merge) error {
 	s.post(ctx, m)
 	s.tellSent(m)
 
 	return judgeResponses(m)
 }
 
-func (s *session) mintsForAll(count int) (merges []*merge) {
+func (s script) mintsForAll(count int) (merges []*merge) {
 	for role := range s.clients {
 		merges = append(merges, s.mints(s.at(role), count))
 	}
@@ -195,7 +198,7 @@ func (s *session) mintsForAll(count int) (merges []*merge) {
 }
 
 // playSpend first lets two rival payments meet in one pool. Then two others get into rival blocks.
-func (s *session) playSpend(ctx context.Context) error {
+func (s script) playSpend(ctx context.Context) error {
 	funds, err := s.deliver(ctx, s.at(0), blockSize)
 	if err == nil {
 		err = s.settle(ctx)
@@ -210,7 +213,7 @@ func (s *session) playSpend(ctx context.Context) error {
 }
 
 // spendTwice adds a payment of all that a mint has given to each of two requests.
-func (s *session) spendTwice(ctx context.Context, fund *record, first, second *merge) error {
+func (s script) spendTwice(ctx context.Context, fund *record, first, second *merge) error {
 	a := s.add(first, fund.name+"a", fund.Receiver, fund.Amount)
 	b := s.add(second, fund.name+"b", fund.Receiver, fund.Amount)
 	a.rival = b
@@ -229,7 +232,7 @@ func (s *session) spendTwice(ctx context.Context, fund *record, first, second *m
 
 // playPartition cuts all links, so that it treats each leader alike. Each server gets a block of its own. Then one gets
 // a longer chain, and another one a record that only its pool has.
-func (s *session) playPartition(ctx context.Context) error {
+func (s script) playPartition(ctx context.Context) error {
 	heal := s.options.Control.Cut()
 	s.tell(phrase.Of("cut all links between the servers"))
 

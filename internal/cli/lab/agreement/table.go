@@ -30,7 +30,7 @@ type requirement struct {
 // step tries to break some rules of the assignment.
 type step struct {
 	name string
-	play func(*session, context.Context) error
+	play func(script, context.Context) error
 	hint phrase.Text // for a mistake that has none of its own
 }
 
@@ -46,35 +46,35 @@ func table(o Options) []requirement {
 		name:        connect,
 		description: phrase.Of("All servers start, and respond to pool and blocks."),
 		steps: []step{{
-			"start", (*session).playConnect,
+			"start", script.playConnect,
 			phrase.Of("Accept --port, --id, --data and --peers. Listen on 127.0.0.1, also while no peer is reachable."),
 		}},
 	}, {
 		name:        pools,
 		description: phrase.Of("A record sent to one server appears once in each pool."),
 		steps: []step{{
-			"single records", (*session).playPools,
+			"single records", script.playPools,
 			phrase.Of("Pass each new record on to the peers, and show it in the pool of every server."),
 		}},
 	}, {
 		name: blocks, follows: []string{pools},
 		description: phrase.Of("Three records, each sent to another server, end in one block that all return."),
 		steps: []step{{
-			"third record", (*session).playBlocks,
+			"third record", script.playBlocks,
 			phrase.Of("Count the records of peers toward the three, and pass each new block on unchanged."),
 		}},
 	}, {
 		name: once, follows: []string{pools},
 		description: phrase.Of("After simultaneous merges, the chains are equal, and have each record once."),
 		steps: []step{
-			{"simultaneous merges", (*session).playOnce, forkHint()},
-			{"equal payments", (*session).payEqualAmounts, forkHint()},
+			{"simultaneous merges", script.playOnce, forkHint()},
+			{"equal payments", script.payEqualAmounts, forkHint()},
 		},
 	}, {
 		name: spend, follows: []string{pools, once},
 		description: phrase.Of("An account pays all it has at two servers at once, and only one payment stays."),
 		steps: []step{{
-			"rival payments", (*session).playSpend,
+			"rival payments", script.playSpend,
 			phrase.Of("After each new block, drop the records that their sender can no longer pay, on every server."),
 		}},
 	}}
@@ -87,16 +87,16 @@ func table(o Options) []requirement {
 		name: rejoin, follows: []string{pools, once},
 		description: phrase.Of("After restarts, failed handshakes and delays, the servers agree, and have lost no record."),
 		steps: []step{
-			{"restart at rest", (*session).restartAtRest, restartHint()},
-			{"failed handshakes", (*session).failHandshakes, reconnectHint()},
-			{"restart in use", (*session).restartInUse, restartHint()},
-			{"slow messages", (*session).delayMessages, reconnectHint()},
+			{"restart at rest", script.restartAtRest, restartHint()},
+			{"failed handshakes", script.failHandshakes, reconnectHint()},
+			{"restart in use", script.restartInUse, restartHint()},
+			{"slow messages", script.delayMessages, reconnectHint()},
 		},
 	}, requirement{
 		name: partition, follows: []string{pools, once, rejoin},
 		description: phrase.Of("Optional: after a cut, the servers have one chain, and have lost no record."),
 		steps: []step{{
-			"cut", (*session).playPartition,
+			"cut", script.playPartition,
 			phrase.Of("Exchange chains and pools whenever a connection opens again. Respond with 202 only if you keep the record."),
 		}},
 	})
