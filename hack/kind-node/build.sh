@@ -15,7 +15,7 @@ set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
 cache=${KIND_NODE_CACHE:-$HOME/.cache/kind-node}
 bin=$cache/bin
-kind=v0.33.0
+kind=v0.34.0
 source_version=v1.36.3
 conda_version=1.34.3
 conda_packages=(kubernetes-{server,node,client}=$conda_version)
