@@ -190,12 +190,16 @@ func decode(object document.Object, s *schema, into any) error {
 		return err
 	}
 
-	text, err := json.Marshal(object.Fields)
-	if err == nil {
-		err = json.Unmarshal(text, into)
-	}
-	if err != nil {
+	if err := unmarshalFields(object.Fields, into); err != nil {
 		return &Error{Problems: []Problem{{Line: object.Line, Message: err.Error()}}}
 	}
 	return nil
+}
+
+func unmarshalFields(fields map[string]any, into any) error {
+	text, err := json.Marshal(fields)
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(text, into)
 }

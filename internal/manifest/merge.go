@@ -15,6 +15,29 @@ import (
 // objects by their fields, and lists by the names of their items. The result has defaults and matches
 // the schema; otherwise, the error is an *Error. After the last edit, see CheckRegions.
 func Merge(n *v1alpha1.PosNetwork, edit []byte) (*v1alpha1.PosNetwork, error) {
+	object, err := mergedFields(n, edit)
+	if err != nil {
+		return nil, err
+	}
+
+	merged := &v1alpha1.PosNetwork{}
+	return merged, decode(document.Object{Fields: object}, loadSchema(), merged)
+}
+
+// Preview is like Merge, but does not validate its result. It serves the operator, for which the API server validates:
+// that accepts a stored value of an earlier release, even if today's schema does not.
+func Preview(spec *v1alpha1.PosNetworkSpec, edit []byte) (*v1alpha1.PosNetworkSpec, error) {
+	object, err := mergedFields(&v1alpha1.PosNetwork{Spec: *spec}, edit)
+	if err != nil {
+		return nil, err
+	}
+	new(validator).validate("", object, loadSchema()) // only for the defaults
+
+	merged := &v1alpha1.PosNetwork{}
+	return &merged.Spec, unmarshalFields(object, merged)
+}
+
+func mergedFields(n *v1alpha1.PosNetwork, edit []byte) (map[string]any, error) {
 	text, err := json.Marshal(n)
 	if err != nil {
 		return nil, err
@@ -23,14 +46,21 @@ func Merge(n *v1alpha1.PosNetwork, edit []byte) (*v1alpha1.PosNetwork, error) {
 	if err := sigsjson.UnmarshalCaseSensitivePreserveInts(text, &object); err != nil {
 		return nil, err
 	}
+
+	object["apiVersion"], object["kind"] = v1alpha1.GroupVersion.String(), v1alpha1.Kind
+	return object, MergeFields(object, edit)
+}
+
+// MergeFields merges an edit into the spec of an unstructured network. It adds no defaults, so a partial network stays
+// partial, and applying it takes no other field from its manager.
+func MergeFields(network map[string]any, edit []byte) error {
 	var changes any
 	if err := sigsjson.UnmarshalCaseSensitivePreserveInts(edit, &changes); err != nil {
-		return nil, newError("invalid JSON: " + err.Error())
+		return newError("invalid JSON: " + err.Error())
 	}
-	object["apiVersion"], object["kind"] = v1alpha1.GroupVersion.String(), v1alpha1.Kind
-	object["spec"] = merge(object["spec"], changes, loadSchema().Properties["spec"])
-	merged := &v1alpha1.PosNetwork{}
-	return merged, decode(document.Object{Fields: object}, loadSchema(), merged)
+
+	network["spec"] = merge(network["spec"], changes, loadSchema().Properties["spec"])
+	return nil
 }
 
 func merge(old, edit any, s *schema) any {

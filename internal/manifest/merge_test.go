@@ -1,9 +1,11 @@
 package manifest
 
 import (
+	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"testing"
 )
@@ -44,6 +46,46 @@ func TestMerge(t *testing.T) {
 		if _, err := Merge(n, []byte(edit)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %s", edit, err, want)
 		}
+	}
+}
+
+// The dry run of a later step needs the items that earlier steps add.
+func TestPartialNetworkGetsOnlyItsEdits(t *testing.T) {
+	network := map[string]any{}
+	for _, edit := range []string{
+		`{"validators": [{"name": "a", "region": "lab"}], "regions": [{"name": "lab", "roundTrips": {"europe": "1ms"}}]}`,
+		`{"validators": [{"name": "b", "stake": 2}], "regions": [{"name": "moon"}, {"name": "lab", "roundTrips": {"japan": "2ms"}}]}`,
+		`{"template": {"env": [{"name": "A"}]}}`,
+		`{"template": {"env": [{"name": "B"}]}}`,
+	} {
+		if err := MergeFields(network, []byte(edit)); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	const want = `{"regions":[{"name":"lab","roundTrips":{"europe":"1ms","japan":"2ms"}},{"name":"moon"}],` +
+		`"template":{"env":[{"name":"A"},{"name":"B"}]},"validators":[{"name":"a","region":"lab"},{"name":"b","stake":2}]}`
+	if got, _ := json.Marshal(network["spec"]); string(got) != want {
+		t.Errorf("the edits add up to %s", got)
+	}
+}
+
+func TestPreviewDiffersFromMergeOnlyInItsValidation(t *testing.T) {
+	n, err := Load("../../config/samples/quickstart.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	edit := []byte(`{"validators": [{"name": "eve", "stake": 5}], "builder": {"interval": null}, "staking": {}}`)
+	merged, mergeErr := Merge(n, edit)
+	preview, previewErr := Preview(&n.Spec, edit)
+	if mergeErr != nil || previewErr != nil || !reflect.DeepEqual(*preview, merged.Spec) {
+		t.Errorf("got %+v, %v; want %+v, %v", preview, previewErr, merged, mergeErr)
+	}
+
+	n.Spec.LogLevel = "of an earlier release"
+	if preview, err := Preview(&n.Spec, edit); err != nil || preview.LogLevel != n.Spec.LogLevel {
+		t.Errorf("with an invalid stored value, got %+v, %v", preview, err)
 	}
 }
 

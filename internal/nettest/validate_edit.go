@@ -1,15 +1,15 @@
 package nettest
 
 import (
-	"encoding/json"
+	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 
 	"k8s.io/utils/ptr"
 	sigsjson "sigs.k8s.io/json"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/manifest"
 	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/node/blockbuilder"
 )
@@ -68,35 +68,18 @@ func validateRule(text string) error {
 	return err
 }
 
-// previewEdit returns the spec after a valid edit. Of its lists, it merges only the validators.
+// previewEdit returns the spec after a valid edit, unless a running network cannot make that edit.
 func previewEdit(spec *v1alpha1.PosNetworkSpec, text []byte) (*v1alpha1.PosNetworkSpec, error) {
-	edited := spec.DeepCopy()
-	edit := struct {
-		*v1alpha1.PosNetworkSpec
-		Validators []json.RawMessage `json:"validators"`
-	}{PosNetworkSpec: edited}
-	if err := json.Unmarshal(text, &edit); err != nil {
+	unedited, uneditedErr := manifest.Preview(spec, []byte("{}")) // a missing default is no change
+	edited, editedErr := manifest.Preview(spec, text)
+	if err := cmp.Or(uneditedErr, editedErr); err != nil {
 		return nil, err
-	}
-
-	for _, item := range edit.Validators {
-		var v v1alpha1.Validator
-		if err := json.Unmarshal(item, &v); err != nil {
-			return nil, err
-		}
-
-		i := slices.IndexFunc(edited.Validators, func(old v1alpha1.Validator) bool { return old.Name == v.Name })
-		if i < 0 {
-			edited.Validators = append(edited.Validators, v)
-		} else if err := json.Unmarshal(item, &edited.Validators[i]); err != nil {
-			return nil, err
-		}
 	}
 
 	if len(edited.Validators) > maxNodes || len(topology.Validators(edited)) > maxNodes {
 		return nil, fmt.Errorf("the network would have more than %d nodes", maxNodes)
 	}
-	if name, isChanged := topology.ChangedField(spec, edited); isChanged {
+	if name, isChanged := topology.ChangedField(unedited, edited); isChanged {
 		return nil, fmt.Errorf("%s is part of the genesis, and a running network cannot change it", name)
 	}
 	return edited, nil

@@ -8,7 +8,6 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	utiljson "k8s.io/apimachinery/pkg/util/json"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -16,6 +15,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/statustext"
 	"github.com/posnet/posnet/controllers/internal/stored"
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/manifest"
 	"github.com/posnet/posnet/internal/manifest/fieldmanager"
 	"github.com/posnet/posnet/internal/manifest/speccheck"
 	"github.com/posnet/posnet/internal/nettest"
@@ -37,7 +37,7 @@ func (r *Runner) editNetwork(ctx context.Context, n *Network, status *v1alpha1.P
 
 	edit := stored.Reference(v1alpha1.Kind, before)
 	edit.SetResourceVersion(before.GetResourceVersion())
-	if err := addEdit(edit, n.Test.orders.Edit); err != nil {
+	if err := manifest.MergeFields(edit.Object, n.Test.orders.Edit); err != nil {
 		return err
 	}
 
@@ -99,7 +99,7 @@ func (r *Runner) findRejectedEdit(ctx context.Context, n *Network) string {
 			continue
 		}
 
-		err := addEdit(edits, step.Apply.Raw)
+		err := manifest.MergeFields(edits.Object, step.Apply.Raw)
 		if err == nil {
 			_, err = r.previewEdit(ctx, n, edits)
 		}
@@ -111,53 +111,6 @@ func (r *Runner) findRejectedEdit(ctx context.Context, n *Network) string {
 		}
 	}
 	return ""
-}
-
-// addEdit merges the field apply of a step into a partial network.
-func addEdit(network *unstructured.Unstructured, text []byte) error {
-	var spec map[string]any
-	if err := utiljson.Unmarshal(text, &spec); err != nil {
-		return err
-	}
-
-	mergeFields(network.Object, map[string]any{"spec": spec})
-	return nil
-}
-
-// mergeFields merges objects, and validators and regions by name. It replaces all other values.
-func mergeFields(old, edit any) any {
-	fields, wasObject := old.(map[string]any)
-	changes, isObject := edit.(map[string]any)
-	if !wasObject || !isObject {
-		return edit
-	}
-
-	for key, value := range changes {
-		hasNames := key == "validators" || key == "regions"
-		items, wasList := fields[key].([]any)
-		if list, isList := value.([]any); hasNames && wasList && isList {
-			value = mergeByName(items, list)
-		}
-		fields[key] = mergeFields(fields[key], value)
-	}
-	return fields
-}
-
-func mergeByName(list, changes []any) []any {
-	nameOf := func(item any) string {
-		fields, _ := item.(map[string]any)
-		name, _ := fields["name"].(string)
-		return name
-	}
-
-	for _, change := range changes {
-		if i := slices.IndexFunc(list, func(item any) bool { return nameOf(item) == nameOf(change) }); i >= 0 {
-			list[i] = mergeFields(list[i], change)
-		} else {
-			list = append(list, change)
-		}
-	}
-	return list
 }
 
 // previewEdit validates an edit with a dry run, and returns the generation that would result.
