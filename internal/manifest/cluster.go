@@ -39,23 +39,15 @@ func clusterOnlyErrors(n *v1alpha1.PosNetwork) (errs []string) {
 
 // clusterOnlyErrorsOfEdits returns the errors that the steps of a test add to those of its network.
 func clusterOnlyErrorsOfEdits(t *v1alpha1.PosTest, n *v1alpha1.PosNetwork) (errs []string) {
-	for _, step := range t.Spec.Steps {
-		if step.Apply == nil {
-			continue
-		}
+	edits, _ := StepEdits(n, t) // the test reports an invalid one
 
-		edited, err := Merge(n, step.Apply.Raw)
-		if err != nil {
-			break // the test reports it
-		}
-
-		known := clusterOnlyErrors(n)
-		for _, text := range clusterOnlyErrors(edited) {
+	for _, e := range edits {
+		known := clusterOnlyErrors(e.Before)
+		for _, text := range clusterOnlyErrors(e.After) {
 			if !slices.Contains(known, text) {
-				errs = append(errs, fmt.Sprintf("after step %q, %s", step.Name, text))
+				errs = append(errs, fmt.Sprintf("after step %q, %s", e.Step, text))
 			}
 		}
-		n = edited
 	}
 
 	return errs

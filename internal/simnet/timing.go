@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/manifest"
 	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/node/sim"
 )
@@ -20,7 +21,7 @@ func (o Options) EffectiveTiming() sim.Timing {
 	}
 
 	timing := sim.TimingOf(o.Seed)
-	manifests, _ := allManifests(o.Network, o.Test) // the run reports an invalid edit
+	manifests, _ := manifest.NetworkVersions(o.Network, o.Test) // the run reports an invalid edit
 	if slices.ContainsFunc(manifests, func(m *v1alpha1.PosNetwork) bool { return topology.HasRegions(&m.Spec) }) {
 		timing.Latency = regionJitter
 	}

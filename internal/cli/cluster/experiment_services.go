@@ -21,17 +21,14 @@ var sharedLabels = []string{
 
 // checkServices returns an error if a Service would select the pods of a run, at its start or after an edit.
 func (c *cluster) checkServices(ctx context.Context, t *v1alpha1.PosTest, n *v1alpha1.PosNetwork) error {
-	labels := podLabels(&n.Spec)
-	for _, s := range t.Spec.Steps {
-		if s.Apply == nil {
-			continue
-		}
+	versions, err := manifest.NetworkVersions(n, t)
+	if err != nil {
+		return err
+	}
 
-		var err error
-		if n, err = manifest.Merge(n, s.Apply.Raw); err != nil {
-			return err
-		}
-		labels = append(labels, podLabels(&n.Spec)...)
+	var labels []string
+	for _, version := range versions {
+		labels = append(labels, podLabels(&version.Spec)...)
 	}
 	if len(labels) == 0 {
 		return nil

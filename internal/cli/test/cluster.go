@@ -170,20 +170,13 @@ func checkClusterTest(t *v1alpha1.PosTest, n *v1alpha1.PosNetwork) error {
 		return err
 	}
 
-	for _, s := range t.Spec.Steps {
-		if s.Apply == nil {
-			continue
-		}
-
-		var err error
-		if n, err = manifest.Merge(n, s.Apply.Raw); err != nil {
-			return fmt.Errorf("step %q: apply%w", s.Name, err)
-		}
-		if err := checkTemporary(&n.Spec); err != nil {
-			return fmt.Errorf("step %q: apply: %w", s.Name, err)
+	edits, invalidEdit := manifest.StepEdits(n, t)
+	for _, e := range edits {
+		if err := checkTemporary(&e.After.Spec); err != nil {
+			return fmt.Errorf("step %q: apply: %w", e.Step, err)
 		}
 	}
-	return nil
+	return invalidEdit
 }
 
 // checkInCluster asks the cluster about all combinations, so that no refusal comes after hours.

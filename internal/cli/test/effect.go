@@ -83,19 +83,16 @@ func explainEqual(a, b variant) string {
 }
 
 func (v variant) hashInputs() (hash [sha256.Size]byte, err error) {
-	test := v.test.Spec.DeepCopy()
-	networks := []*v1alpha1.PosNetwork{v.network}
-	for _, step := range test.Steps {
-		if step.Apply == nil {
-			continue
-		}
+	networks, err := manifest.NetworkVersions(v.network, v.test)
+	if err != nil {
+		return hash, err
+	}
 
-		edited, err := manifest.Merge(networks[len(networks)-1], step.Apply.Raw)
-		if err != nil {
-			return hash, err
+	test := v.test.Spec.DeepCopy()
+	for _, step := range test.Steps {
+		if step.Apply != nil {
+			step.Apply.Raw = []byte("{}") // its result counts, and not its spelling
 		}
-		networks = append(networks, edited)
-		step.Apply.Raw = []byte("{}") // its result counts, and not its spelling
 	}
 
 	inputs := []any{test, v.flags.latency}

@@ -34,20 +34,16 @@ func (f *testFlags) checkPrograms(c *testCase) error {
 	}
 	names := topology.ValidatorNames(&n.Spec)
 
-	for _, s := range c.test.Spec.Steps {
-		if s.Apply == nil {
-			continue
+	edits, err := manifest.StepEdits(n, c.test)
+	if err != nil {
+		return fmt.Errorf("test %s: %w", c.test.Name, err)
+	}
+	for _, e := range edits {
+		if err := f.checkImages(&e.After.Spec); err != nil {
+			return fmt.Errorf("test %s: step %q: %w", c.test.Name, e.Step, err)
 		}
 
-		var err error
-		if n, err = manifest.Merge(n, s.Apply.Raw); err != nil {
-			return fmt.Errorf("test %s: step %q: apply%w", c.test.Name, s.Name, err)
-		}
-		if err := f.checkImages(&n.Spec); err != nil {
-			return fmt.Errorf("test %s: step %q: %w", c.test.Name, s.Name, err)
-		}
-
-		for _, name := range topology.ValidatorNames(&n.Spec) {
+		for _, name := range topology.ValidatorNames(&e.After.Spec) {
 			if !slices.Contains(names, name) {
 				names = append(names, name)
 			}

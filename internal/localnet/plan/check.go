@@ -53,26 +53,18 @@ func CheckTest(t *v1alpha1.PosTest, n *v1alpha1.PosNetwork) error {
 		return err
 	}
 
-	for _, s := range t.Spec.Steps {
-		if s.Apply == nil {
-			continue
-		}
-
-		edited, err := manifest.Merge(n, s.Apply.Raw)
-		if err != nil {
-			return fmt.Errorf("step %q: apply%w", s.Name, err)
-		}
-		if err := CheckSpec(fmt.Sprintf("step %q: apply", s.Name), &edited.Spec); err != nil {
+	edits, invalidEdit := manifest.StepEdits(n, t)
+	for _, e := range edits {
+		if err := CheckSpec(fmt.Sprintf("step %q: apply", e.Step), &e.After.Spec); err != nil {
 			return err
 		}
-		if differOnlyInImages(&n.Spec, &edited.Spec) {
+		if differOnlyInImages(&e.Before.Spec, &e.After.Spec) {
 			return fmt.Errorf("step %q: apply changes only images, which only a cluster runs: use kubectl posnet test, "+
-				"or remove the edit and run another program with --node NAME=PATH", s.Name)
+				"or remove the edit and run another program with --node NAME=PATH", e.Step)
 		}
-		n = edited
 	}
 
-	return nil
+	return invalidEdit
 }
 
 // differOnlyInImages reports whether an edit would have an effect in a cluster, and none here.
