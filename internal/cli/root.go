@@ -21,6 +21,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/cluster"
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/lab"
+	"github.com/posnet/posnet/internal/cli/load"
 	"github.com/posnet/posnet/internal/cli/local"
 	"github.com/posnet/posnet/internal/cli/manual"
 	"github.com/posnet/posnet/internal/cli/output"
@@ -186,7 +187,7 @@ transaction, such as a transfer or a delegation, a record.`
 	)
 	addGroup(root, "test", "Test a network:",
 		test.NewTest(),
-		test.NewLoad(&endpoint.Flags{}),
+		load.New(&endpoint.Flags{}),
 		lab.New(),
 	)
 	root.AddCommand(manual.New())

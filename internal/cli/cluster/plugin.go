@@ -8,9 +8,9 @@ import (
 
 	"github.com/posnet/posnet/internal/cli/chain"
 	"github.com/posnet/posnet/internal/cli/fault"
+	"github.com/posnet/posnet/internal/cli/load"
 	"github.com/posnet/posnet/internal/cli/local"
 	"github.com/posnet/posnet/internal/cli/mine"
-	"github.com/posnet/posnet/internal/cli/test"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/cli/wallet"
 )
@@ -43,7 +43,7 @@ Exit codes:
 	root.AddCommand(newClusterStatus(c), newOpen(c), wallet.NewSend(c), wallet.NewBalance(c), c.withNodeFlag(wallet.NewHistory(c)),
 		wallet.NewDelegate(c), wallet.NewUndelegate(c), wallet.NewDelegations(c), c.withNodeFlag(wallet.NewResolve(c)),
 		c.withNodeFlag(wallet.NewBlock(c)), c.withNodeFlag(chain.NewWatch(c)), c.withNodeFlag(wallet.NewEvents(c)),
-		test.NewLoad(c), wallet.NewKey(),
+		load.New(c), wallet.NewKey(),
 		newClusterTest(c), fault.New("kubectl posnet", c), mine.New("kubectl posnet", c),
 		local.NewSnapshot(c), newClusterFork(c), newLogs(c), newRestart(c), newReset(c), newReplace(c), newReport(c))
 	refuseCheckpoints(root)

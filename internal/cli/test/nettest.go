@@ -1,4 +1,4 @@
-// Package test has the commands that put networks under faults and load.
+// Package test has the command test, which puts networks under faults and load.
 package test
 
 import (

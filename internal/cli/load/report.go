@@ -1,4 +1,4 @@
-package test
+package load
 
 import (
 	"fmt"
@@ -8,7 +8,7 @@ import (
 	"github.com/posnet/posnet/internal/nettest/loadgen"
 )
 
-type loadReport struct {
+type report struct {
 	Seconds        float64 `json:"seconds"`
 	Sent           int     `json:"sent"`           // different records
 	Committed      int     `json:"committed"`      // of these
@@ -31,11 +31,11 @@ type percentiles struct {
 	Max float64 `json:"max"`
 }
 
-func newLoadReport(s loadgen.Stats, rate int, err error) loadReport {
+func newReport(s loadgen.Stats, rate int, err error) report {
 	seconds := s.Duration().Seconds()
 	due := int(float64(rate) * seconds)
 
-	return loadReport{
+	return report{
 		Seconds: seconds, Sent: s.Sent, Committed: s.Sent - s.InFlight, CommittedLater: s.Late, Unsent: max(0, due-s.Sent),
 		Accounted: err == nil, Rejections: s.Rejected,
 		Rate: rate, Throughput: s.Throughput(), Blocks: s.Blocks, LongestPauseSeconds: s.LongestPause.Seconds(),
@@ -47,7 +47,7 @@ func latency(s loadgen.Stats, percentile float64) time.Duration {
 	return (time.Duration(s.Latency.ValueAtPercentile(percentile)) * time.Microsecond).Round(time.Millisecond)
 }
 
-func (r loadReport) print(out io.Writer) error {
+func (r report) print(out io.Writer) error {
 	accounting := "each committed exactly once"
 	if !r.Accounted {
 		accounting = fmt.Sprintf("FAILED with %d committed", r.Committed)

@@ -1,4 +1,5 @@
-package test
+// Package load has the command load, which sends transfers to a running network.
+package load
 
 import (
 	"cmp"
@@ -37,17 +38,17 @@ const (
 	refundTimeout = 5 * time.Second
 )
 
-type loadFlags struct {
+type flags struct {
 	node     endpoint.Endpoint
 	rate     int
 	duration time.Duration
 	from     string
-	output   output.Format[loadReport]
+	output   output.Format[report]
 }
 
-// NewLoad returns the command load.
-func NewLoad(node endpoint.Endpoint) *cobra.Command {
-	f := loadFlags{node: node}
+// New returns the command load.
+func New(node endpoint.Endpoint) *cobra.Command {
+	f := flags{node: node}
 	cmd := &cobra.Command{
 		Use:   "load",
 		Short: "Send transfers at a constant rate, and check that none is lost",
@@ -83,16 +84,16 @@ sent, until its block arrives. So it includes the time spent on retries.`,
 		},
 	}
 	node.AddFlags(cmd)
-	flags := cmd.Flags()
-	flags.IntVar(&f.rate, "rate", 100, "transfers per second")
-	flags.DurationVar(&f.duration, "for", 30*time.Second, "duration of the load")
-	flags.StringVar(&f.from, "from", "", "name of the key that pays the accounts, such as dev0, instead of the faucet")
-	flags.VarP(&f.output, "output", "o", "format of the result: json or yaml")
+	set := cmd.Flags()
+	set.IntVar(&f.rate, "rate", 100, "transfers per second")
+	set.DurationVar(&f.duration, "for", 30*time.Second, "duration of the load")
+	set.StringVar(&f.from, "from", "", "name of the key that pays the accounts, such as dev0, instead of the faucet")
+	set.VarP(&f.output, "output", "o", "format of the result: json or yaml")
 	usage.CompleteFlag(cmd, "from", wallet.CompleteKeys)
 	return cmd
 }
 
-func (f *loadFlags) run(cmd *cobra.Command) error {
+func (f *flags) run(cmd *cobra.Command) error {
 	ctx, out, errs := cmd.Context(), cmd.OutOrStdout(), cmd.ErrOrStderr()
 
 	c, err := endpoint.Connect(ctx, f.node)
@@ -126,7 +127,7 @@ func (f *loadFlags) run(cmd *cobra.Command) error {
 	if stats.Sent == 0 {
 		return cmp.Or(err, errors.New("the load ended before its first transfer: increase --for"))
 	}
-	r := newLoadReport(stats, f.rate, err)
+	r := newReport(stats, f.rate, err)
 	if f.output != "" {
 		return errors.Join(err, f.output.PrintObject(out, r))
 	}
@@ -134,7 +135,7 @@ func (f *loadFlags) run(cmd *cobra.Command) error {
 }
 
 // fundAndLoad runs the load with new accounts, which get their tokens from the faucet or from the key of --from.
-func (f *loadFlags) fundAndLoad(ctx context.Context, options loadgen.Options, errs io.Writer) (loadgen.Stats, error) {
+func (f *flags) fundAndLoad(ctx context.Context, options loadgen.Options, errs io.Writer) (loadgen.Stats, error) {
 	accounts := min(max(10, f.rate/5), maxLoadAccounts)
 	funding, cancel := context.WithTimeoutCause(ctx, fundTimeout, fmt.Errorf("no block within %v", fundTimeout))
 	defer cancel()
@@ -166,7 +167,7 @@ func (f *loadFlags) fundAndLoad(ctx context.Context, options loadgen.Options, er
 }
 
 // refund returns the tokens of --from, also after a signal. Its result is no part of that of the load.
-func (f *loadFlags) refund(ctx context.Context, loan *loadgen.Loan, nodes []string, errs io.Writer) {
+func (f *flags) refund(ctx context.Context, loan *loadgen.Loan, nodes []string, errs io.Writer) {
 	if len(loan.Keys) == 0 {
 		return
 	}
@@ -183,7 +184,7 @@ func (f *loadFlags) refund(ctx context.Context, loan *loadgen.Loan, nodes []stri
 	fmt.Fprintln(output.Escaping(errs), text)
 }
 
-func (f *loadFlags) load(ctx context.Context, options loadgen.Options, keys []types.PrivateKey, errs io.Writer) (loadgen.Stats, error) {
+func (f *flags) load(ctx context.Context, options loadgen.Options, keys []types.PrivateKey, errs io.Writer) (loadgen.Stats, error) {
 	line := output.NewStatusLine(errs)
 	defer line.Clear()
 
