@@ -48,6 +48,7 @@ var safetyRules = []string{
 	"internal/cli/endpoint/mismatch.go",
 	// A test, an experiment or the user's command has passed, and the logs are deleted.
 	"internal/cli/test/verdict.go",
+	"internal/cli/testcommand/verdict.go",
 	// A chain is ready, fair and valid.
 	"internal/cli/chain/health.go",
 	"internal/cli/chain/fork_verdict.go",

@@ -186,7 +186,7 @@ transaction, such as a transfer or a delegation, a record.`
 		chain.NewProof(),
 	)
 	addGroup(root, "test", "Test a network:",
-		test.NewTest(),
+		test.New(),
 		load.New(&endpoint.Flags{}),
 		lab.New(),
 	)

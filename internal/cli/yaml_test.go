@@ -159,6 +159,7 @@ var yamlDecoders = map[string]string{
 	"internal/cli/local/snapshot.go":    "a snapshot that it has just encoded",
 	"internal/cli/test/builtin.go":      "an embedded sample",
 	"internal/cli/test/conformance.go":  "an embedded sample",
+	"internal/cli/test/files.go":        "an embedded sample",
 }
 
 // Any other decoder would accept values that YAML does not read as they are written.

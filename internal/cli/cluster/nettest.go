@@ -15,6 +15,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/test"
+	"github.com/posnet/posnet/internal/cli/testcommand"
 	"github.com/posnet/posnet/internal/cli/testreport"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/manifest/document"
@@ -29,15 +30,15 @@ const (
 	operatorTimeout = 2 * time.Minute
 )
 
-// testCommand is kubectl posnet test.
-type testCommand struct {
+// clusterTest is kubectl posnet test.
+type clusterTest struct {
 	test.ClusterFlags
 	cluster *cluster
 	timeout time.Duration // 0: it follows from the steps
 }
 
 func newClusterTest(c *cluster) *cobra.Command {
-	f := &testCommand{cluster: c}
+	f := &clusterTest{cluster: c}
 	cmd := &cobra.Command{
 		Use:   "test -f FILE... [-- COMMAND [ARG...]]",
 		Short: "Run network tests in the cluster, and wait for the verdict",
@@ -45,7 +46,7 @@ func newClusterTest(c *cluster) *cobra.Command {
 tests have finished. Tests of the same network run one after another. A test
 runs only once. To repeat it, change its name or delete it first.
 
-` + test.CommandHelp + `
+` + testcommand.Help + `
 
 COMMAND runs on this host, and reaches the nodes through forwarded ports. With
 --repeat, the test is deleted and created again for each run.
@@ -83,7 +84,7 @@ the test within two minutes.`,
 	return cmd
 }
 
-func (f *testCommand) runTests(cmd *cobra.Command) ([]*testreport.Run, error) {
+func (f *clusterTest) runTests(cmd *cobra.Command) ([]*testreport.Run, error) {
 	ctx := cmd.Context()
 	if cmd.Flags().Changed("timeout") {
 		if err := usage.CheckTimeout(f.timeout); err != nil {
@@ -103,16 +104,16 @@ func (f *testCommand) runTests(cmd *cobra.Command) ([]*testreport.Run, error) {
 	} else if isExperiment {
 		return f.runExperiments(ctx, cmd)
 	}
-	if err := f.FindCommand(); err != nil {
+	if err := f.Command.Find(); err != nil {
 		return nil, err
 	}
 
-	if (f.HasReadyLine() || f.Repeat) && slices.ContainsFunc(f.Files, document.IsURL) {
+	if (f.Command.HasReadyLine() || f.Command.Repeat) && slices.ContainsFunc(f.Files, document.IsURL) {
 		return nil, usage.Errorf("--ready-line and --repeat cannot be combined with a URL in -f: download the file")
 	}
 
 	// A test must not begin while the command of the previous one runs.
-	batches, err := readBatches(f.Files, len(f.Command) > 0, cmd.ErrOrStderr())
+	batches, err := readBatches(f.Files, f.Command.IsGiven(), cmd.ErrOrStderr())
 	if err != nil {
 		return nil, err
 	}
@@ -135,7 +136,7 @@ func (f *testCommand) runTests(cmd *cobra.Command) ([]*testreport.Run, error) {
 }
 
 // runExperiments gives each run a temporary network. ctx also ends with --timeout.
-func (f *testCommand) runExperiments(ctx context.Context, cmd *cobra.Command) ([]*testreport.Run, error) {
+func (f *clusterTest) runExperiments(ctx context.Context, cmd *cobra.Command) ([]*testreport.Run, error) {
 	// Ctrl-C also ends a reader such as tee. The next line of output must not end this process before it has deleted its runs.
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE)
 
@@ -151,8 +152,8 @@ func (f *testCommand) runExperiments(ctx context.Context, cmd *cobra.Command) ([
 }
 
 // checkRepeat rejects --repeat before any test is created, if one of them cannot run twice.
-func (f *testCommand) checkRepeat(ctx context.Context, runs []*testreport.Run) error {
-	if !f.Repeat {
+func (f *clusterTest) checkRepeat(ctx context.Context, runs []*testreport.Run) error {
+	if !f.Command.Repeat {
 		return nil
 	}
 
@@ -161,7 +162,7 @@ func (f *testCommand) checkRepeat(ctx context.Context, runs []*testreport.Run) e
 		if err != nil {
 			return err
 		}
-		if err := f.CheckRepeat(r.Test, &networks[0].Spec); err != nil {
+		if err := f.Command.CheckRepeat(r.Test, &networks[0].Spec); err != nil {
 			return err
 		}
 	}
@@ -169,7 +170,7 @@ func (f *testCommand) checkRepeat(ctx context.Context, runs []*testreport.Run) e
 }
 
 // applyBatches returns at least one run, and the batches of those that must wait for their turn.
-func (f *testCommand) applyBatches(
+func (f *clusterTest) applyBatches(
 	ctx context.Context, batches []batch,
 ) (runs []*testreport.Run, postponed map[*testreport.Run]*batch, err error) {
 	postponed = map[*testreport.Run]*batch{}
@@ -197,7 +198,7 @@ func (f *testCommand) applyBatches(
 }
 
 // clusterOf returns the network of a test.
-func (f *testCommand) clusterOf(t *v1alpha1.PosTest) *cluster {
+func (f *clusterTest) clusterOf(t *v1alpha1.PosTest) *cluster {
 	c := *f.cluster
 	c.namespace = cmp.Or(t.Namespace, c.namespace)
 	c.network = t.Spec.Network
@@ -205,9 +206,9 @@ func (f *testCommand) clusterOf(t *v1alpha1.PosTest) *cluster {
 }
 
 // newRun returns the run of a test as kubectl apply has left it.
-func (f *testCommand) newRun(t *v1alpha1.PosTest) *testreport.Run {
+func (f *clusterTest) newRun(t *v1alpha1.PosTest) *testreport.Run {
 	kubectl := f.clusterOf(t).advisedCommand
-	replay := "kubectl posnet test " + f.ReplayArgs(f.cluster.flags()...)
+	replay := "kubectl posnet test " + test.ReplayArgs(f.Files, f.Command, f.cluster.flags())
 	r := &testreport.Run{
 		Test: t, Driver: testreport.Cluster,
 		Replay: kubectl("delete", "postest", t.Name, "--ignore-not-found") + " && " + replay,

@@ -13,30 +13,31 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/test"
+	"github.com/posnet/posnet/internal/cli/testcommand"
 	"github.com/posnet/posnet/internal/cli/testreport"
 	"github.com/posnet/posnet/internal/nettest"
 )
 
 // follower takes one test through its rounds, and runs the user's command meanwhile.
 type follower struct {
-	flags   *testCommand
+	flags   *clusterTest
 	run     *testreport.Run
 	batch   *batch        // creates the test; nil: it exists
 	limit   time.Duration // for each verdict
-	command *test.CommandCheck
+	command *testcommand.Check
 	tunnels *tunnels // nil: the command has not started
 	errs    io.Writer
 }
 
 // follow shows a test until it has a verdict. It creates the test from a batch, unless that is nil.
-func (f *testCommand) follow(
+func (f *clusterTest) follow(
 	ctx context.Context, cmd *cobra.Command, r *testreport.Run, b *batch, limit time.Duration,
 ) error {
 	p := testreport.NewProgress(cmd.OutOrStdout(), f.Output != "")
 	p.Print("test %s: network %s", r.Test.Name, r.Test.Spec.Network)
 
 	w := &follower{
-		flags: f, run: r, batch: b, limit: limit, command: f.NewCommandCheck(r, p),
+		flags: f, run: r, batch: b, limit: limit, command: f.Command.NewCheck(r, p),
 		errs: cmd.ErrOrStderr(),
 	}
 
@@ -57,7 +58,7 @@ func (f *testCommand) follow(
 func (w *follower) cluster() *cluster { return w.flags.clusterOf(w.run.Test) }
 
 func (w *follower) runRounds(ctx context.Context, p *testreport.Progress) error {
-	if w.flags.HasReadyLine() {
+	if w.flags.Command.HasReadyLine() {
 		if err := w.startEarly(ctx, p); err != nil || w.run.Test.Status.Verdict != "" {
 			return err
 		}
@@ -148,7 +149,7 @@ func (w *follower) runRound(ctx context.Context) error {
 	})
 
 	// The network can have changed since an earlier verdict, so it passes nothing. A command has a check of its own for that.
-	if hadVerdict && len(w.flags.Command) == 0 {
+	if hadVerdict && !w.flags.Command.IsGiven() {
 		nettest.AddCheck(&r.Test.Status, time.Now(), v1alpha1.TestCheck{Name: "run", Result: v1alpha1.CheckUnknown, Evidence: r.Note})
 	}
 

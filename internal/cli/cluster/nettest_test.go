@@ -17,10 +17,10 @@ func TestFinishedTestIsNotDeleted(t *testing.T) {
 			m.tests = []v1alpha1.PosTest{testOf("net", "")}
 			m.events[5] = func() { m.tests[0].Status.Verdict = verdict }
 
-			f := &testCommand{cluster: m.connect()}
+			f := &clusterTest{cluster: m.connect()}
 			r := f.newRun(new(testOf("net", "")))
 			p := testreport.NewProgress(io.Discard, true)
-			w := &follower{flags: f, run: r, limit: time.Minute, command: f.NewCommandCheck(r, p), errs: io.Discard}
+			w := &follower{flags: f, run: r, limit: time.Minute, command: f.Command.NewCheck(r, p), errs: io.Discard}
 
 			if err := w.runRounds(t.Context(), p); err != nil || r.Test.Status.Verdict != verdict || len(m.writes) > 0 {
 				t.Errorf("got %q and %v after the changes %v, want %q", r.Test.Status.Verdict, err, m.writes, verdict)
@@ -59,7 +59,7 @@ func TestEarlierRunIsNoted(t *testing.T) {
 		"it has started":  {v1alpha1.PosTestStatus{Steps: make([]v1alpha1.TestStepStatus, 1)}, "was started by an earlier run"},
 		"it has finished": {v1alpha1.PosTestStatus{Verdict: v1alpha1.VerdictPassed}, "has the verdict of an earlier run"},
 	} {
-		got := (&testCommand{cluster: &cluster{}}).newRun(&v1alpha1.PosTest{Status: tt.status}).Note
+		got := (&clusterTest{cluster: &cluster{}}).newRun(&v1alpha1.PosTest{Status: tt.status}).Note
 		if (got == "") != (tt.note == "") || !strings.Contains(got, tt.note) {
 			t.Errorf("%s: got %q", name, got)
 		}

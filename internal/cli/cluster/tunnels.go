@@ -13,7 +13,7 @@ import (
 	"github.com/posnet/posnet/internal/basics/relay"
 	"github.com/posnet/posnet/internal/cli/endpoint"
 	"github.com/posnet/posnet/internal/cli/output"
-	"github.com/posnet/posnet/internal/cli/test"
+	"github.com/posnet/posnet/internal/cli/testcommand"
 )
 
 // tunnels give each node a local port that stays the same when its pod is replaced. kubectl starts only when a
@@ -39,12 +39,12 @@ func (t *tunnels) close() {
 }
 
 // open returns the local URLs of the nodes.
-func (t *tunnels) open(nodes []v1alpha1.TestedNode) ([]test.Node, error) {
+func (t *tunnels) open(nodes []v1alpha1.TestedNode) ([]testcommand.Node, error) {
 	if len(nodes) == 0 {
 		return nil, errors.New("cannot run the command: the status of the test lists no nodes")
 	}
 
-	var local []test.Node
+	var local []testcommand.Node
 	for _, n := range nodes {
 		pod := "pod/" + podName(t.cluster.network, n.Name)
 
@@ -61,7 +61,7 @@ func (t *tunnels) open(nodes []v1alpha1.TestedNode) ([]test.Node, error) {
 			return nil, err
 		}
 
-		local = append(local, test.Node{Name: n.Name, URL: url, OwnURL: ownURL, Stake: uint64(n.Stake)})
+		local = append(local, testcommand.Node{Name: n.Name, URL: url, OwnURL: ownURL, Stake: uint64(n.Stake)})
 	}
 	return local, nil
 }

@@ -36,12 +36,3 @@ func TestBuiltInTestIsTheSampleOnTheNetworkDev(t *testing.T) {
 		t.Errorf("the steps take %v, which is more than the help says", total)
 	}
 }
-
-func TestReplayOfBuiltInTest(t *testing.T) {
-	for repeat, want := range map[bool]string{true: "-- pytest", false: "--repeat=false -- pytest"} {
-		f := Flags{isBuiltIn: true, Repeat: repeat, Command: []string{"pytest"}}
-		if got := f.ReplayArgs(); got != want {
-			t.Errorf("got %q, want %q", got, want)
-		}
-	}
-}

@@ -1,429 +1,165 @@
+// Package test has the command test, which puts networks under faults and load. The plugin's experiments use it, too.
+//
+// The flags are parsed once, into a suite and a driver:
+//
+//   - A source has the tests with their networks: those of files, the built-in test, or the conformance test.
+//   - The settings change them, as --spec does. Each combination of --vary has its own settings.
+//   - The driver checks and runs a test: in the simulator, with processes, or in a cluster.
+//   - A sweep runs combinations and seeds. Its collector is the comparison of an experiment, or the search for a failing seed.
+//
+// internal/nettest/README.md follows a test through the layers below.
 package test
 
 import (
 	"cmp"
-	"context"
-	"errors"
-	"fmt"
-	"os"
-	"os/exec"
-	"path/filepath"
-	"slices"
-	"strings"
-	"sync"
-	"time"
+	"io"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
-	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/basics/pause"
-	"github.com/posnet/posnet/internal/basics/printable"
-	"github.com/posnet/posnet/internal/basics/redact"
-	"github.com/posnet/posnet/internal/basics/shell"
+	"github.com/posnet/posnet/internal/cli/local"
 	"github.com/posnet/posnet/internal/cli/testreport"
-	"github.com/posnet/posnet/internal/cli/usercommand"
-	"github.com/posnet/posnet/internal/localnet/admin"
-	"github.com/posnet/posnet/internal/nettest"
+	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/localnet/validator"
+	"github.com/posnet/posnet/internal/manifest"
 )
 
-const (
-	// commandOvertime is how much longer than the steps a command may take by default.
-	commandOvertime = 5 * time.Minute
-	// commandGrace is how long a command may continue when the test can no longer pass.
-	commandGrace = 5 * time.Second
-	// maxCommandBytes limits the command line in headings. It can be a whole script.
-	maxCommandBytes = 200
-	// maxNameBytes is the longest command line that a headline repeats. Of a longer one, it names only the program.
-	maxNameBytes = 40
-	// maxErrorBytes limits the error of a node in a note.
-	maxErrorBytes = 200
-	// maxRounds limits --repeat, because the steps of all rounds stay in memory. The last round waits for the command.
-	maxRounds = 1000
-)
+// laptopFlags are the flags of posnet test.
+type laptopFlags struct {
+	Flags
+	portFlags
+	settings   settings
+	experiment experimentFlags
 
-var errCommandTimeout = errors.New("the command timed out")
+	dir         string
+	nodes       []string
+	conformance bool
 
-// CommandCheck shows the steps of one test, and runs the user's command meanwhile, if there is one.
-type CommandCheck struct {
-	flags    *Flags
-	timeout  time.Duration
-	run      *testreport.Run
-	progress *testreport.Progress
-
-	networkDir string // the parent of the directory of a local network; empty: it is in a cluster
-
-	clock        runnerClock
-	begin        time.Time                 // of the first round, on the clock of the runner; zero: not known yet
-	round        int                       // from 1
-	earlierSteps []v1alpha1.TestStepStatus // of the rounds before it
-	rejection    error                     // why the result of the command does not count
-	isExtraRound bool                      // it began after the exit of the command
-	contacts     *contactLog
-	nodes        []Node // as the command reaches them
-	announceWait func() // prints one line, once
-
-	stop  context.CancelCauseFunc
-	ready chan struct{} // closed at the first line that matches --ready-line
-	done  chan struct{} // nil: not started. Until it is closed, the fields below belong to execute.
-
-	record   testreport.Command
-	check    v1alpha1.TestCheck
-	exitCode int // 0 also if it was stopped
-	arrivals arrivals
-
-	recordsErr error // why the report lacks some records of the command
+	simulate, random bool
+	seed             uint64
+	seeds            int
 }
 
-// FindCommand returns an error if the user's command cannot run, before a network is started for it.
-func (f *Flags) FindCommand() error {
-	if len(f.Command) == 0 {
+const defaultSeed = 1
+
+// New returns the command test.
+func New() *cobra.Command {
+	var f laptopFlags
+	cmd := &cobra.Command{
+		Use:               "test [-f FILE...] [-- COMMAND [ARG...]]",
+		Short:             "Test networks on this host: faults, load and a verdict",
+		Long:              testHelp,
+		Example:           testExamples,
+		ValidArgsFunction: usage.CompleteCommand,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := f.findDefaultFile(cmd); err != nil { // Run replaces the reports of an earlier run
+				return f.Run(cmd, func(*cobra.Command) ([]*testreport.Run, error) { return nil, err })
+			}
+			return f.Run(cmd, f.runTests)
+		},
+	}
+
+	f.addFlags(cmd)
+	return cmd
+}
+
+func (f *laptopFlags) addFlags(cmd *cobra.Command) {
+	flags := cmd.Flags()
+	f.AddFlags(cmd)
+	f.addPortFlags(flags)
+	f.settings.addFlags(flags)
+	f.experiment.addFlags(flags)
+
+	flags.StringVar(&f.dir, "dir", "",
+		"keep the chains and logs of all tests in this directory; without it, only failed tests are kept, in a "+
+			"temporary directory")
+	flags.StringArrayVar(&f.nodes, "node", nil, validator.ProgramFlagHelp)
+	flags.BoolVar(&f.conformance, "conformance", false,
+		"check that each program of --node keeps the rules of the protocol, instead of running the tests in the files")
+
+	flags.BoolVar(&f.simulate, "simulate", false,
+		"run the tests in a simulator with a virtual clock, where a seed decides the order of the messages")
+	flags.IntVar(&f.seeds, "seeds", 1, "number of runs; the seed increases by one with each run, and -o adds the numbers of each")
+	flags.Uint64Var(&f.seed, "seed", defaultSeed, "seed of the first run")
+	flags.DurationVar(&f.settings.latency, "latency", 0,
+		"time that each simulated message takes, such as 50ms (default: the seed picks a limit of up to 300ms)")
+	flags.BoolVar(&f.random, "random", false,
+		"generate a random test for each network, and run only that; the same seed gives the same test")
+}
+
+// findDefaultFile selects the manifest of the project if no file is named.
+func (f *laptopFlags) findDefaultFile(cmd *cobra.Command) error {
+	if len(f.Files) > 0 {
 		return nil
 	}
-	if _, err := exec.LookPath(f.Command[0]); err != nil {
-		return fmt.Errorf("cannot run the command: %w", err)
+
+	switch path, isFound, err := local.ImpliedManifest(cmd); {
+	case err != nil:
+		return err
+	case isFound:
+		f.Files = []string{path}
+	default:
+		Warn(cmd.ErrOrStderr(), local.UnusedManifests()...)
 	}
 	return nil
 }
 
-// NewCommandCheck returns the check of the user's command for a run.
-func (f *Flags) NewCommandCheck(r *testreport.Run, p *testreport.Progress) *CommandCheck {
-	limit := commandOvertime
-	for _, s := range r.Test.Spec.Steps {
-		limit += s.For.Duration
-	}
-	if f.isBuiltIn {
-		limit = builtInTimeout
-	}
-	limit = cmp.Or(f.commandTimeout, limit)
-
-	line := printable.Truncate(shell.Words(redact.Words(f.Command)...), maxCommandBytes)
-	name := line
-	if len(name) > maxNameBytes {
-		name = printable.Line(filepath.Base(f.Command[0]), maxNameBytes)
+func (f *laptopFlags) runTests(cmd *cobra.Command) ([]*testreport.Run, error) {
+	s, d, err := f.parse(cmd)
+	if err != nil {
+		return nil, err
 	}
 
-	return &CommandCheck{
-		flags: f, timeout: limit, run: r, progress: p, round: 1, contacts: newContactLog(),
-		announceWait: sync.OnceFunc(func() { p.Print("  waiting for the command, whose time limit is %v", limit) }),
-		record:       testreport.Command{Line: line, Name: name},
-		check: v1alpha1.TestCheck{
-			Name: testreport.CommandCheck, Description: line + " exits with code 0",
-			Result: v1alpha1.CheckUnknown, Evidence: "not started: this run did not see the first step begin",
-		},
+	if f.experiment.areSet(cmd.Flags()) {
+		return s.runExperiments(cmd.Context(), d)
 	}
+	return s.runTests(cmd.Context(), d)
 }
 
-// Observe shows the status of the test, which must have just been read.
-func (c *CommandCheck) Observe() {
-	if seen := c.run.Test.Status.Network; seen != nil {
-		c.clock.observe(seen.Time.Time, time.Now())
+// parse checks the flags, and only then reads the files.
+func (f *laptopFlags) parse(cmd *cobra.Command) (s suite, d laptopDriver, err error) {
+	flags := cmd.Flags()
+	if err := cmp.Or(f.checkFiles(), f.check(cmd), f.checkConflicts(flags), f.checkPorts()); err != nil {
+		return s, nil, err
 	}
-	if start := c.run.Test.Status.StartTime; start != nil && c.begin.IsZero() {
-		c.begin = start.Time
-	}
-	if isClosed(c.done) && c.isPointless(c.contacts.first()) {
-		c.record.HasConnected = !c.contacts.isEmpty()
-		c.record.HasEndedTest = true
-		nettest.Abort(&c.run.Test.Status, c.clock.convert(time.Now()), "the command ended early")
-	}
-	c.show()
-
-	isStarting := c.done != nil && !isClosed(c.done) && c.contacts.isEmpty()
-	if c.flags.isBuiltIn && isStarting {
-		nettest.ExtendFirstStep(&c.run.Test.Status)
+	if s, err = f.newSuite(cmd, f.settings, f.experiment); err != nil {
+		return s, nil, err
 	}
 
-	if c.State() == nettest.CommandRunning && nettest.HasRecovered(&c.run.Test.Status) {
-		c.announceWait()
+	programs, err := validator.ParsePrograms(f.nodes)
+	if err != nil {
+		return s, nil, usage.Invalid(err)
 	}
+	if err := f.Command.Find(); err != nil {
+		return s, nil, err
+	}
+
+	s.source, err = f.newSource(programs, s.errs)
+	return s, f.newDriver(flags, s.errs), err
 }
 
-// State returns whether the current round must wait for the command.
-func (c *CommandCheck) State() nettest.CommandState {
+func (f *laptopFlags) newSource(programs map[string]string, errs io.Writer) (source, error) {
 	switch {
-	case len(c.flags.Command) == 0:
-		return nettest.CommandNone
-	case isClosed(c.done), c.done == nil && c.haveStepsEnded():
-		return nettest.CommandExited
-	case c.flags.Repeat && c.round < maxRounds:
-		return nettest.CommandNone
+	case f.conformance:
+		return conformanceSource{files: f.Files, programs: programs, errs: errs}, nil
+	case len(f.Files) == 0:
+		return builtInSource{command: f.Command, programs: programs, errs: errs}, nil
 	}
-	return nettest.CommandRunning
+
+	objects, err := manifest.LoadObjects(f.Files)
+	return fileSource{objects: objects, command: f.Command, programs: programs, isRandom: f.random, seed: f.seed, errs: errs}, err
 }
 
-// Timeout returns the time limit of the command; 0: there is no command.
-func (c *CommandCheck) Timeout() time.Duration {
-	if len(c.flags.Command) == 0 {
-		return 0
-	}
-	return c.timeout
-}
+func (f *laptopFlags) newDriver(flags *pflag.FlagSet, errs io.Writer) laptopDriver {
+	common := laptop{files: f.Files, dirs: newTestDirs(f.dir), errs: errs, isRandom: f.random, seed: f.seed}
 
-// OnConnect records a connection of the command to a node. It may be called concurrently.
-func (c *CommandCheck) OnConnect(node string) (onClose func()) {
-	c.contacts.add(node, 1)
-	return func() { c.contacts.add(node, -1) }
-}
-
-// show passes the steps of all rounds, because a Progress prints only those that follow the ones it has printed.
-func (c *CommandCheck) show() {
-	status := c.run.Test.Status
-	status.Steps = slices.Concat(c.earlierSteps, status.Steps)
-	c.progress.Show(&status)
-}
-
-// IsDue reports whether the command must start now: the first step has begun, and the last one has not ended.
-func (c *CommandCheck) IsDue() bool {
-	t := c.run.Test
-	hasBegun := len(t.Status.Steps) > 0 && t.Status.Steps[0].StartTime != nil
-	return len(c.flags.Command) > 0 && c.done == nil && hasBegun && !c.haveStepsEnded()
-}
-
-func (c *CommandCheck) haveStepsEnded() bool {
-	t := c.run.Test
-	return t.Status.Verdict != "" || len(t.Status.Steps) > max(1, len(t.Spec.Steps))
-}
-
-// Start starts the command, unless it has been started. There must be at least one node.
-func (c *CommandCheck) Start(ctx context.Context, nodes []Node) {
-	if c.done != nil {
-		return
+	if f.simulate {
+		writesResults := f.Output != "" || f.reports.CSV != ""
+		return simulatorDriver{laptop: common, seeds: f.seeds, wantsResults: writesResults && flags.Changed("seeds")}
 	}
 
-	var urls, names []string
-	for _, n := range nodes {
-		urls = append(urls, n.URL)
-		names = append(names, n.Name)
-	}
-
-	command := exec.Command(c.flags.Command[0], c.flags.Command[1:]...)
-	steadiest := steadiestNode(nodes, c.run.Test.Spec.Steps)
-	command.Env = append(os.Environ(),
-		"POSNET_URL="+steadiest.URL, "POSNET_URLS="+strings.Join(urls, ","),
-		"POSNET_VALIDATORS="+strings.Join(names, ","))
-	command.Env = append(command.Env, admin.TestDirEnv+"="+c.networkDir)
-
-	c.nodes = nodes
-	ctx, c.stop = context.WithCancelCause(ctx)
-	c.ready = make(chan struct{})
-	c.done = make(chan struct{})
-	go c.execute(ctx, command, steadiest)
-}
-
-func (c *CommandCheck) execute(ctx context.Context, command *exec.Cmd, steadiest Node) {
-	defer close(c.done)
-
-	var watching sync.WaitGroup
-	defer watching.Wait()
-	ctx, cancel := context.WithTimeoutCause(ctx, c.timeout, errCommandTimeout)
-	defer cancel()
-	watching.Go(func() { c.watchArrivals(ctx, steadiest) })
-
-	setReady := sync.OnceFunc(func() { close(c.ready) })
-	transcript := &usercommand.Transcript{
-		Passwords: redact.FromContext(ctx),
-		OnPrompt:  c.progress.ShowPrompt,
-		OnLine:    c.progress.PrintOutput,
-		OnUnfilteredLine: func(line string) {
-			if c.flags.readyLine != nil && c.flags.readyLine.MatchString(line) {
-				setReady()
-			}
-		},
-	}
-	command.Stdout = transcript
-	command.Stderr = transcript
-
-	c.record.Start = time.Now()
-	code, err := usercommand.RunGroup(ctx, command)
-	c.record.End = time.Now()
-	c.record.Output = transcript.Finish()
-
-	c.recordExit(code, err, context.Cause(ctx))
-}
-
-// watchArrivals begins at the first connection of the command, which can have no records before that.
-func (c *CommandCheck) watchArrivals(ctx context.Context, node Node) {
-	c.arrivals = arrivals{}
-
-	for c.contacts.isEmpty() {
-		if !pause.For(ctx, contactResolution) {
-			return
-		}
-	}
-	c.arrivals.watch(ctx, node.OwnURL)
-}
-
-// AwaitReady waits until the started command has printed its --ready-line. If it ends without that line, the test
-// gets the verdict Error.
-func (c *CommandCheck) AwaitReady() {
-	c.progress.Print("  waiting for a line of the command that matches %q", c.flags.readyLine)
-	select {
-	case <-c.ready:
-	case <-c.done:
-	}
-
-	if !isClosed(c.ready) {
-		c.rejection = fmt.Errorf("the command printed no line that matches %q (--ready-line): %s",
-			c.flags.readyLine, c.check.Evidence)
-		c.run.Abort(c.rejection.Error())
-	}
-}
-
-// Reject stops the command if it has started. Its check stays unknown.
-func (c *CommandCheck) Reject(reason error) {
-	if c.done != nil {
-		c.rejection = reason
-		c.stop(reason)
-	}
-}
-
-// NextRound reports whether the test, which has a verdict, must run again. If so, it clears the status.
-// A command that exits at the very end of a round gets one more, which sees its last records.
-func (c *CommandCheck) NextRound() bool {
-	status := &c.run.Test.Status
-	isNeeded := c.done != nil && c.rejection == nil && !c.isOutlasted()
-	if !c.flags.Repeat || !isNeeded || status.Verdict != v1alpha1.VerdictPassed || c.round == maxRounds {
-		return false
-	}
-
-	c.round++
-	c.isExtraRound = isClosed(c.done)
-	c.earlierSteps = append(c.earlierSteps, status.Steps...)
-	c.record.AddRound(status)
-	*status = v1alpha1.PosTestStatus{}
-	c.progress.Print("  run %d", c.round)
-	return true
-}
-
-// isOutlasted reports whether the checks of the finished round have continued beyond the exit of the command.
-func (c *CommandCheck) isOutlasted() bool {
-	return c.isExtraRound || isClosed(c.done) && nettest.HasAwaitedCommand(&c.run.Test.Status)
-}
-
-// Collect waits for the command after the test has ended, and reads its records. The network must still be reachable.
-func (c *CommandCheck) Collect(ctx context.Context) {
-	c.show()
-	c.wait()
-	c.contacts.seal()
-	if c.done == nil || c.contacts.isEmpty() || ctx.Err() != nil {
-		return
-	}
-
-	t := c.run.Test
-	lifetime := period{c.clock.convert(c.record.Start), c.clock.convert(c.record.End)}
-	reader := newRecordReader(&t.Spec, slices.Concat(c.earlierSteps, t.Status.Steps), lifetime, &c.clock, c.arrivals)
-
-	c.recordsErr = reader.read(ctx, mostAdvancedNode(c.nodes, t).URL, cmp.Or(c.begin, lifetime.start))
-	c.record.Records = reader.records
-}
-
-func (c *CommandCheck) wait() {
-	if c.done == nil {
-		return
-	}
-	defer c.stop(nil)
-
-	if isClosed(c.done) {
-		return
-	}
-
-	if c.run.Test.Status.Verdict == v1alpha1.VerdictPassed {
-		c.announceWait()
-	} else {
-		timer := time.AfterFunc(commandGrace, func() { c.stop(errors.New("the test had ended without passing")) })
-		defer timer.Stop()
-	}
-	<-c.done
-}
-
-// Finish waits for the command, and adds its result to the test, which must have a verdict.
-func (c *CommandCheck) Finish() {
-	if len(c.flags.Command) == 0 {
-		return
-	}
-
-	c.show()
-	c.wait()
-	if c.done != nil {
-		c.judge()
-	}
-
-	status := &c.run.Test.Status
-	c.record.NetworkVerdict = status.Verdict
-	nettest.AddCheck(status, c.clock.convert(time.Now()), c.check)
-	if c.record.HasEndedTest {
-		nettest.Restore(status, c.clock.convert(time.Now()), earlyVerdict(c.check.Result), c.check.Name+": "+c.check.Evidence)
-	}
-
-	isDecisive := c.record.HasEndedTest || status.Verdict != c.record.NetworkVerdict
-	if c.done != nil && isDecisive {
-		status.Cause = c.run.Headline()
-	}
-}
-
-// judge completes the check and the report of a command that has ended.
-func (c *CommandCheck) judge() {
-	c.record.Start = c.clock.convert(c.record.Start)
-	c.record.End = c.clock.convert(c.record.End)
-	c.run.Command = &c.record
-	c.check.Time = &metav1.MicroTime{Time: c.record.End}
-
-	if c.rejection != nil {
-		c.check.Result = v1alpha1.CheckUnknown
-		c.check.Evidence = c.rejection.Error()
-		c.record.Outcome = "was not tested"
-		return
-	}
-
-	t := c.run.Test
-	steps := slices.Concat(c.earlierSteps, t.Status.Steps)
-	seen := activity{period{c.record.Start, c.record.End}, c.contacts.read(&c.clock)}
-	c.record.HasNoFaults = len(seen.groupSteps(t.Spec.Steps, steps)) == 0
-	hasSucceeded := c.check.Result == v1alpha1.CheckHeld
-	seen.qualify(&c.check, t.Spec.Steps, steps)
-	if hasSucceeded && c.check.Result != v1alpha1.CheckHeld {
-		c.record.Outcome = "exited with code 0, but met no fault"
-	}
-
-	if c.exitCode != 0 && t.Status.Verdict != v1alpha1.VerdictPassed {
-		nettest.AddCommandFailure(&t.Status, c.record.End, c.exitCode)
-	}
-	c.run.Note = strings.Join(c.notes(), "; ")
-}
-
-// notes returns what the report does not cover.
-func (c *CommandCheck) notes() (notes []string) {
-	steps := c.run.Test.Status.Steps
-	isEarlier := func(s v1alpha1.TestStepStatus) bool { return s.RequestTime.Equal(&steps[0].RequestTime) }
-
-	switch {
-	case len(steps) > 0 && slices.ContainsFunc(c.earlierSteps, isEarlier):
-		notes = append(notes, fmt.Sprintf("the test ran %d times, and the last run had no step yet: "+
-			"the checks are those of the run before", c.round))
-	case c.round > 1:
-		notes = append(notes, fmt.Sprintf("the test ran %d times, and the checks are those of the last run", c.round))
-	case c.flags.Repeat && !c.flags.isBuiltIn:
-		notes = append(notes, "the test ran once")
-	}
-
-	if c.round > 1 && c.run.Driver == testreport.Cluster {
-		notes = append(notes, "nothing was checked between the runs")
-	}
-	if c.run.Test.Status.Verdict == v1alpha1.VerdictPassed && !c.isOutlasted() {
-		notes = append(notes, "the checks of the network did not wait for the command, and can have missed its last "+
-			"records: check that you may patch postests")
-	}
-	if c.recordsErr != nil {
-		notes = append(notes, "the report lacks records of the command: "+printable.Line(c.recordsErr.Error(), maxErrorBytes))
-	}
-	return notes
-}
-
-func isClosed(c <-chan struct{}) bool {
-	select {
-	case <-c:
-		return true
-	default:
-		return false
+	return processDriver{
+		laptop: common, runs: f.experiment.runs, ports: f.ports, isConformance: f.conformance,
+		args: append(repeatFlag("--node", f.nodes), f.portArgs()...),
 	}
 }

@@ -26,45 +26,36 @@ import (
 // depend on the stakes and on the pace of the blocks.
 const (
 	conformanceFile   = "tests/conformance.yaml"
-	conformanceSource = "the conformance test"
+	conformanceName   = "the conformance test"
 	conformanceTarget = "dave"
 )
 
 // The periods of staking in the conformance test, which let a payout take seconds.
 const conformanceEpochBlocks, conformanceUnbondingBlocks = 5, 20
 
-func (f *testFlags) checkConformanceFlags() error {
-	switch {
-	case !f.conformance:
-	case len(f.nodes) == 0:
-		return usage.Errorf("--conformance requires the node to test, as in --node dave=bin/node")
-	case f.random:
-		return usage.Errorf("--conformance cannot be combined with --random: use one after the other")
-	case len(f.specs) > 0:
-		return usage.Errorf("--conformance cannot be combined with --spec, because it has its own network: " +
-			"select features with a manifest and -f")
-	case len(f.Command) > 0:
-		return usage.Errorf("--conformance cannot be combined with a command: use one after the other")
-	}
-	return nil
+// conformanceSource has a test for each program, in which all other validators run the stock node.
+type conformanceSource struct {
+	files    []string // with the network that selects the features
+	programs map[string]string
+	errs     io.Writer
 }
 
-// conformanceCases returns a test for each program, in which all other validators run the stock node.
-func (f *testFlags) conformanceCases(errs io.Writer) ([]testCase, error) {
-	features, err := f.loadFeatures(errs)
+// cases edits no network, because --conformance admits no setting.
+func (s conformanceSource) cases(networkEditor) ([]testCase, error) {
+	features, err := s.loadFeatures()
 	if err != nil {
 		return nil, err
 	}
 
 	var cases []testCase
-	for _, name := range slices.Sorted(maps.Keys(f.programs)) {
+	for _, name := range slices.Sorted(maps.Keys(s.programs)) {
 		c, err := readConformanceTest(name)
 		if err != nil {
 			return nil, usage.Errorf("--node %q is not the name of a validator: %w", name, err)
 		}
 
-		c.programs = map[string]string{name: f.programs[name]}
-		if len(f.programs) > 1 {
+		c.programs = map[string]string{name: s.programs[name]}
+		if len(s.programs) > 1 {
 			c.test.Name += "-" + name
 		}
 		if features != nil {
@@ -76,12 +67,12 @@ func (f *testFlags) conformanceCases(errs io.Writer) ([]testCase, error) {
 }
 
 // loadFeatures returns the spec of the user's network; nil: there are no files.
-func (f *testFlags) loadFeatures(errs io.Writer) (*v1alpha1.PosNetworkSpec, error) {
-	if len(f.Files) == 0 {
+func (s conformanceSource) loadFeatures() (*v1alpha1.PosNetworkSpec, error) {
+	if len(s.files) == 0 {
 		return nil, nil
 	}
 
-	objects, err := manifest.LoadObjects(f.Files)
+	objects, err := manifest.LoadObjects(s.files)
 	if err != nil {
 		return nil, err
 	}
@@ -90,8 +81,8 @@ func (f *testFlags) loadFeatures(errs io.Writer) (*v1alpha1.PosNetworkSpec, erro
 	}
 
 	n := objects.Networks[0]
-	Warn(errs, objects.Unused(n)...)
-	fmt.Fprintf(errs, "The conformance test has its own validators. "+
+	Warn(s.errs, objects.Unused(n)...)
+	fmt.Fprintf(s.errs, "The conformance test has its own validators. "+
 		"From network %s, it takes the protocol version, staking, data and open accounts.\n", n.Name)
 
 	return &n.Spec, nil
@@ -105,7 +96,7 @@ func readConformanceTest(target string) (testCase, error) {
 	}
 
 	networkText, testText, _ := bytes.Cut(text, []byte("\n---"))
-	sample, sampleErr := manifest.Read(conformanceSource, bytes.NewReader(networkText))
+	sample, sampleErr := manifest.Read(conformanceName, bytes.NewReader(networkText))
 	network, networkErr := yaml.YAMLToJSON(networkText) // in YAML, a name such as "no" would need quotes
 	test, testErr := yaml.YAMLToJSON(testText)
 	if err := cmp.Or(types.CheckName(target), sampleErr, networkErr, testErr); err != nil {
@@ -117,8 +108,8 @@ func readConformanceTest(target string) (testCase, error) {
 		rename = strings.NewReplacer(conformanceTarget, target, target, conformanceTarget)
 	}
 
-	c := testCase{source: conformanceSource}
-	if c.network, err = manifest.Read(conformanceSource, strings.NewReader(rename.Replace(string(network)))); err != nil {
+	c := testCase{source: conformanceName}
+	if c.network, err = manifest.Read(conformanceName, strings.NewReader(rename.Replace(string(network)))); err != nil {
 		return testCase{}, err
 	}
 	err = json.Unmarshal([]byte(rename.Replace(string(test))), &c.test)

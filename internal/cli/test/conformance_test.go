@@ -15,10 +15,12 @@ import (
 func TestConformanceCases(t *testing.T) {
 	suitetest.FullOnly(t, "large and long simulations")
 
-	f := testFlags{programs: map[string]string{"alice": "a", "no": "b", "small-1": "c"}}
-	f.Files = []string{"../../../config/samples/staking.yaml"}
-	cases, err := f.conformanceCases(io.Discard)
-	if err != nil || len(cases) != len(f.programs) {
+	s := conformanceSource{
+		files: []string{"../../../config/samples/staking.yaml"}, programs: map[string]string{"alice": "a", "no": "b", "small-1": "c"},
+		errs: io.Discard,
+	}
+	cases, err := loadCases(s, settings{}, processDriver{})
+	if err != nil || len(cases) != len(s.programs) {
 		t.Fatalf("%d cases: %v", len(cases), err)
 	}
 
@@ -42,7 +44,7 @@ func TestConformanceFlags(t *testing.T) {
 		"--node dave=x --simulate": "--simulate",
 		"--node dave=x -- true":    "a command",
 	} {
-		cmd := NewTest()
+		cmd := New()
 		cmd.SetOut(io.Discard)
 		cmd.SetErr(io.Discard)
 		cmd.SetArgs(strings.Fields("--conformance " + args))

@@ -1,14 +1,12 @@
 package test
 
 import (
-	"cmp"
 	"crypto/sha256"
 	"encoding/json"
 	"slices"
 	"sync"
 
 	"k8s.io/apimachinery/pkg/api/equality"
-	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/experiment"
@@ -24,10 +22,10 @@ import (
 // inputs of its runs: the test, the latency, and what package topology gives to the nodes, at the start and after each edit.
 
 // checkEffects refuses a factor with two values that give a test equal inputs, whatever the values of the other factors.
-func checkEffects(factors []experiment.Factor, variants []variant) error {
+func checkEffects(factors []experiment.Factor, variants []variant, d driver) error {
 	var hashes []func() ([sha256.Size]byte, error) // most are never needed
 	for _, v := range variants {
-		hashes = append(hashes, sync.OnceValues(v.hashInputs))
+		hashes = append(hashes, sync.OnceValues(func() ([sha256.Size]byte, error) { return hashInputs(v.testCase, d) }))
 	}
 	areEqual := func(i, j int) bool {
 		a, errA := hashes[i]()
@@ -42,7 +40,7 @@ func checkEffects(factors []experiment.Factor, variants []variant) error {
 		if a, b, isFound := findEqualValues(len(variants), len(factor.Values), stride, areEqual); isFound {
 			return usage.Errorf("--vary %.200s: the values %.200q and %.200q would give equal runs of test %s, because %s",
 				factor.Name, factor.Values[a], factor.Values[b], variants[0].test.Name,
-				explainEqual(variants[a*stride], variants[b*stride]))
+				explainEqual(variants[a*stride], variants[b*stride], d.traits().place))
 		}
 	}
 	return nil
@@ -67,35 +65,28 @@ func findEqualValues(combinations, values, stride int, areEqual func(i, j int) b
 	return 0, 0, false
 }
 
-func explainEqual(a, b variant) string {
+func explainEqual(a, b variant, place string) string {
 	if equality.Semantic.DeepEqual(a.network.Spec, b.network.Spec) && equality.Semantic.DeepEqual(a.test.Spec, b.test.Spec) {
 		return "they mean the same: remove one"
 	}
 
-	place := "outside a cluster"
-	switch {
-	case a.flags.simulate:
-		place = "in the simulator"
-	case a.flags.cluster != nil:
-		place = "in a cluster"
-	}
 	return "no node gets a difference: check whether all validators override the field, it is disabled, or it has no effect " + place
 }
 
-func (v variant) hashInputs() (hash [sha256.Size]byte, err error) {
-	networks, err := manifest.NetworkVersions(v.network, v.test)
+func hashInputs(c testCase, d driver) (hash [sha256.Size]byte, err error) {
+	networks, err := manifest.NetworkVersions(c.network, c.test)
 	if err != nil {
 		return hash, err
 	}
 
-	test := v.test.Spec.DeepCopy()
+	test := c.test.Spec.DeepCopy()
 	for _, step := range test.Steps {
 		if step.Apply != nil {
 			step.Apply.Raw = []byte("{}") // its result counts, and not its spelling
 		}
 	}
 
-	inputs := []any{test, v.flags.latency}
+	inputs := []any{test, c.settings.latency}
 	var earlierNames []string
 	for _, n := range networks {
 		nodes, err := planNodes(n, earlierNames)
@@ -107,11 +98,7 @@ func (v variant) hashInputs() (hash [sha256.Size]byte, err error) {
 		for _, node := range nodes.Nodes {
 			earlierNames = append(earlierNames, node.Name)
 		}
-		if v.flags.cluster != nil {
-			inputs = append(inputs, podInputs(nodes, n.Spec))
-		} else {
-			inputs = append(inputs, usedInputs(nodes, &n.Spec, v.flags.simulate, len(networks) > 1))
-		}
+		inputs = append(inputs, d.inputs(nodes, &n.Spec, len(networks) > 1))
 	}
 
 	text, err := json.Marshal(inputs)
@@ -137,37 +124,4 @@ func planNodes(n *v1alpha1.PosNetwork, earlierNames []string) (*topology.Topolog
 		}
 	}
 	return topology.New(in)
-}
-
-// usedInputs removes from a topology what a driver ignores, and adds the fields that the driver itself reads from the spec.
-func usedInputs(t *topology.Topology, spec *v1alpha1.PosNetworkSpec, isSimulated, hasEdits bool) []any {
-	inputs := []any{t, spec.Ledger.Snapshot, spec.Console.Enabled && !isSimulated}
-	if hasEdits {
-		inputs = append(inputs, spec.Disruption, spec.Paused, spec.Hibernate)
-	}
-
-	for i := range t.Nodes {
-		node := &t.Nodes[i]
-		if !hasEdits { // only a leaving node reads them again
-			node.Overrides = nil
-		}
-		if isSimulated {
-			node.VolumeSize.Reset()
-		}
-		if isSimulated && !hasEdits { // it has no logs and no listeners, but an edit of these fields restarts a node
-			node.Config.LogLevel, node.Config.Pprof, node.Config.AllowedHosts = "", false, nil
-		}
-	}
-	return inputs
-}
-
-// podInputs is like usedInputs for a cluster. It takes each field of pods, volumes and rollouts to have an effect, except for
-// an image that all nodes override.
-func podInputs(t *topology.Topology, spec v1alpha1.PosNetworkSpec) []any {
-	var images []string
-	for _, node := range t.Nodes {
-		images = append(images, cmp.Or(ptr.Deref(node.Overrides, v1alpha1.Validator{}).Image, spec.Image))
-	}
-
-	return []any{t, images, spec.Ledger.Snapshot, spec.Console.Enabled, spec.Template, spec.Storage, spec.Disruption, spec.InheritedMetadata}
 }

@@ -1,6 +1,7 @@
 package test
 
 import (
+	"fmt"
 	"io"
 	"os"
 	"reflect"
@@ -8,7 +9,6 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/manifest"
 )
 
 const overridingManifest = `apiVersion: posnet.dev/v1alpha1
@@ -77,14 +77,9 @@ func TestOnlyFactorsWithoutEffectAreRefused(t *testing.T) {
 
 	for factors, effect := range effects {
 		for _, simulate := range []bool{false, true} {
-			f := &testFlags{errs: io.Discard}
-			f.vary, f.simulate, f.seeds, f.runs = strings.Split(factors, " | "), simulate, 1, 1
-			f.readFiles = func() (*manifest.Objects, error) { return manifest.LoadObjects([]string{"test.yaml"}) }
-
-			parsed, err := f.parseFactors()
-			if err == nil {
-				_, err = f.loadVariants(parsed)
-			}
+			args := []string{"-f", "test.yaml", fmt.Sprint("--simulate=", simulate)}
+			s, d := parseArgs(t, io.Discard, append(args, repeatFlag("--vary", strings.Split(factors, " | "))...)...)
+			_, err := s.loadVariants(d)
 
 			hasEffect := effect == everywhere || (effect == withProcesses && !simulate)
 			isRefused := err != nil && strings.Contains(err.Error(), "equal runs")

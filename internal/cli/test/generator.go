@@ -3,25 +3,23 @@ package test
 import (
 	"encoding/json"
 	"slices"
-	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/manifest"
 )
 
 // The load generator is the instrument of an experiment. In a cluster, its pod inherits the image and the template of its
 // network. So if these vary, all runs get the image and the resources of the first combination, through --load, which makes
 // the command that repeats a run exact. The other fields that it inherits cannot vary.
 
-// pinGenerator gives all variants of a test the same load generator. On a laptop, that is this program.
+// pinGenerator gives all variants of a test the same load generator.
 func pinGenerator(variants []variant) error {
 	first := variants[0]
 	load := first.test.Spec.Load
-	if load == nil || first.flags.cluster == nil {
+	if load == nil {
 		return nil
 	}
 
@@ -45,10 +43,7 @@ func pinGenerator(variants []variant) error {
 	}
 
 	for i := range variants {
-		flags := *variants[i].flags // all tests of the files share them
-		flags.loads = slices.Concat(flags.loads, pins)
-		variants[i].flags = &flags
-
+		variants[i].settings.loads = slices.Concat(variants[i].settings.loads, pins)
 		if err := editLoad(variants[i].test, pins); err != nil {
 			return err
 		}
@@ -63,27 +58,3 @@ func unpinnedTemplate(spec *v1alpha1.PosNetworkSpec) any {
 
 	return template
 }
-
-// editLoad applies values of --load to a test. One without a load gets none, unless they have a rate: the command that repeats
-// a run has the generator of its test, and also runs the other tests of the files.
-func editLoad(t *v1alpha1.PosTest, texts []string) error {
-	var settings []manifest.Setting
-	for _, text := range texts {
-		path, value, _ := strings.Cut(text, "=")
-		if strings.TrimSpace(value) == "" {
-			return usage.Errorf("--load %.200q is invalid: write FIELD=VALUE, such as image=node:old", text)
-		}
-		settings = append(settings, manifest.Setting{Path: path, Value: value})
-	}
-
-	if hasLoad := t.Spec.Load != nil || slices.ContainsFunc(texts, setsRate); len(settings) == 0 || !hasLoad {
-		return nil
-	}
-
-	if err := manifest.EditLoad(t, settings); err != nil {
-		return usage.Errorf("cannot change the load of test %s: %v", t.Name, err)
-	}
-	return nil
-}
-
-func setsRate(load string) bool { return strings.HasPrefix(load, "rate=") }

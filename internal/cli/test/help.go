@@ -1,5 +1,7 @@
 package test
 
+import "github.com/posnet/posnet/internal/cli/testcommand"
+
 const testHelp = `Run network tests on this host, each on a new network. The tests (PosTest),
 their networks (PosNetwork) and any snapshots come from ./posnet.yaml, or from
 the files that you name with -f. If those have no network, a test uses that of
@@ -44,7 +46,7 @@ test then runs your build next to three standard nodes. That test brings its own
 validators, so any NAME works. Your manifest only selects features, such as
 staking. "posnet manual own-node" lists the checks.
 
-` + CommandHelp + `
+` + testcommand.Help + `
 
 The exit code is 0 if all tests passed, 1 if one failed, and 3 if one could not
 run.

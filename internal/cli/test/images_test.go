@@ -50,13 +50,13 @@ func TestImagesMustRun(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		f := testFlags{errs: io.Discard, programs: map[string]string{}}
-		f.readFiles = func() (*manifest.Objects, error) { return manifest.LoadObjects([]string{path}) }
+		args := []string{"-f", path}
 		for name := range strings.FieldsSeq(c.nodes) {
-			f.programs[name] = "bin/node"
+			args = append(args, "--node", name+"="+os.Args[0])
 		}
 
-		_, err := f.loadCases(io.Discard)
+		s, d := parseArgs(t, io.Discard, args...)
+		_, err := loadCases(s.source, s.settings, d)
 		if (err != nil) != c.isRefused || (err != nil && !strings.Contains(err.Error(), "image")) {
 			t.Errorf("%+v: got the error %v", c, err)
 		}
@@ -75,8 +75,7 @@ func TestSamplesNeedNoImages(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		f := testFlags{}
-		if err := f.checkPrograms(&testCase{test: objects.Tests[0], network: objects.Networks[0]}); err != nil {
+		if err := checkPrograms(testCase{test: objects.Tests[0], network: objects.Networks[0]}); err != nil {
 			t.Errorf("%s: %v", path, err)
 		}
 	}

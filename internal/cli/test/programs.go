@@ -14,33 +14,25 @@ import (
 	"github.com/posnet/posnet/internal/manifest/topology"
 )
 
-func (f *testFlags) parsePrograms() (err error) {
-	if f.programs, err = validator.ParsePrograms(f.nodes); err != nil {
-		return usage.Invalid(err)
-	}
-
-	return nil
-}
-
 // checkPrograms requires that a valid test runs each program and each image that it names, from its start or after an edit.
 // Otherwise it would pass without them.
-func (f *testFlags) checkPrograms(c *testCase) error {
+func checkPrograms(c testCase) error {
 	// The image of a whole network says where a cluster finds posnet. Only that of a step or a validator is under test.
 	n := c.network.DeepCopy()
 	n.Spec.Image = ""
 
-	if err := f.checkImages(&n.Spec); err != nil {
-		return fmt.Errorf("test %s: %w", c.test.Name, err)
+	if err := checkImages(&n.Spec, c.programs); err != nil {
+		return err
 	}
 	names := topology.ValidatorNames(&n.Spec)
 
 	edits, err := manifest.StepEdits(n, c.test)
 	if err != nil {
-		return fmt.Errorf("test %s: %w", c.test.Name, err)
+		return err
 	}
 	for _, e := range edits {
-		if err := f.checkImages(&e.After.Spec); err != nil {
-			return fmt.Errorf("test %s: step %q: %w", c.test.Name, e.Step, err)
+		if err := checkImages(&e.After.Spec, c.programs); err != nil {
+			return fmt.Errorf("step %q: %w", e.Step, err)
 		}
 
 		for _, name := range topology.ValidatorNames(&e.After.Spec) {
@@ -50,8 +42,8 @@ func (f *testFlags) checkPrograms(c *testCase) error {
 		}
 	}
 
-	if err := validator.CheckProgramNames(f.programs, n.Name, names); err != nil {
-		return usage.Errorf("test %s: %w", c.test.Name, err)
+	if err := validator.CheckProgramNames(c.programs, n.Name, names); err != nil {
+		return usage.Invalid(err)
 	}
 
 	return nil
@@ -61,7 +53,7 @@ func (f *testFlags) checkPrograms(c *testCase) error {
 const stockImage = "posnet/posnet:" + release.Version
 
 // checkImages returns an error if a validator would run the stock node in place of another image.
-func (f *testFlags) checkImages(spec *v1alpha1.PosNetworkSpec) error {
+func checkImages(spec *v1alpha1.PosNetworkSpec, programs map[string]string) error {
 	for _, v := range spec.Validators {
 		image := cmp.Or(v.Image, spec.Image, stockImage)
 		if strings.TrimPrefix(image, "docker.io/") == stockImage {
@@ -71,7 +63,7 @@ func (f *testFlags) checkImages(spec *v1alpha1.PosNetworkSpec) error {
 		alone := *spec
 		alone.Validators = []v1alpha1.Validator{v}
 		for _, replica := range topology.ValidatorNames(&alone) {
-			if _, isReplaced := f.programs[replica]; !isReplaced {
+			if _, isReplaced := programs[replica]; !isReplaced {
 				return fmt.Errorf("validator %s has the image %.200q, which only a cluster runs: "+
 					"use kubectl posnet test, remove the image, or run a program instead with --node %[1]s=PATH", replica, image)
 			}

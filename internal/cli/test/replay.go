@@ -1,15 +1,16 @@
 package test
 
 import (
-	"fmt"
 	"os"
 	"os/exec"
-	"strconv"
+	"path/filepath"
+	"slices"
+	"strings"
 	"sync"
 
-	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/basics/redact"
 	"github.com/posnet/posnet/internal/basics/shell"
-	"github.com/posnet/posnet/internal/cli/testreport"
+	"github.com/posnet/posnet/internal/cli/testcommand"
 )
 
 const programName = "posnet"
@@ -37,73 +38,28 @@ func isSameProgram(a, b string) bool {
 	return errA == nil && errB == nil && os.SameFile(first, second)
 }
 
-func replayCommand(f *Flags, flags []string) string {
-	return replayProgram() + " test " + f.ReplayArgs(flags...)
+// replayCommand returns the command that runs tests again on a laptop.
+func replayCommand(files []string, command testcommand.Options, flags []string) string {
+	return replayProgram() + " test " + ReplayArgs(files, command, flags)
 }
 
-// newRun returns the run of a test, with the command that replays it.
-func (f *testFlags) newRun(t *v1alpha1.PosTest, seed uint64) *testreport.Run {
-	if f.cluster != nil {
-		return f.newClusterRun(t)
+// ReplayArgs returns the quoted arguments that run the tests of files again.
+func ReplayArgs(files []string, command testcommand.Options, flags []string) string {
+	var args []string
+	for _, path := range files {
+		if strings.ContainsAny(path, ",\"\n") { // the value of the flag is a line of CSV
+			path = `"` + strings.ReplaceAll(path, `"`, `""`) + `"`
+		}
+		args = append(args, "-f", filepath.ToSlash(path))
 	}
-	r := &testreport.Run{Test: t, Driver: testreport.Processes}
 
-	var flags []string
-	if f.simulate {
-		r.Driver = testreport.Simulator
-		flags = append(flags, "--simulate")
-	}
-	if f.conformance {
-		flags = append(flags, "--conformance")
-	}
-	if f.random {
-		flags = append(flags, "--random")
-	}
-	if f.simulate || f.random {
-		r.Seed = fmt.Sprint(seed)
-		flags = append(flags, "--seed", r.Seed)
-	}
-	flags = append(flags, f.settingArgs()...)
-	flags = append(flags, f.experimentArgs()...)
-	for _, node := range f.nodes {
-		flags = append(flags, "--node", node)
-	}
-	flags = append(flags, f.portArgs()...)
-
-	r.Replay = replayCommand(&f.Flags, flags)
-	return r
+	return shell.Words(redact.Words(slices.Concat(args, flags, command.ReplayArgs()))...)
 }
 
-// settingArgs returns the flags that change a network, its load, its timing or its steps, which no file records.
-func (f *testFlags) settingArgs() (args []string) {
-	if f.hasLatencyFlag {
-		args = append(args, "--latency", f.latency.String())
-	}
-	if f.hasRateFlag {
-		args = append(args, "--rate", strconv.Itoa(f.rate))
-	}
-	for _, spec := range f.specs {
-		args = append(args, "--spec", spec)
-	}
-	for _, step := range f.steps {
-		args = append(args, "--step", step)
-	}
-	return args
-}
-
-// experimentArgs returns the flags that repeat a whole experiment.
-func (f *testFlags) experimentArgs() (args []string) {
-	if len(f.vary) > 0 && f.seeds > 1 {
-		args = append(args, "--seeds", strconv.Itoa(f.seeds))
-	}
-	if f.hasRunsFlag {
-		args = append(args, "--runs", strconv.Itoa(f.runs))
-	}
-	if f.baseline {
-		args = append(args, "--baseline")
-	}
-	for _, factor := range f.vary {
-		args = append(args, "--vary", factor)
+// repeatFlag returns the arguments that give a flag each of the values.
+func repeatFlag(name string, values []string) (args []string) {
+	for _, value := range values {
+		args = append(args, name, value)
 	}
 	return args
 }

@@ -17,7 +17,7 @@ import (
 func (f *Flags) Run(cmd *cobra.Command, runTests func(*cobra.Command) ([]*testreport.Run, error)) error {
 	output.QueueWrites(cmd, output.Results)
 
-	files, err := testreport.PrepareFiles(testreport.Paths{JUnit: f.junit, HTML: f.html, CSV: f.csv}, f.Files)
+	files, err := testreport.PrepareFiles(f.reports, f.Files)
 	if err != nil {
 		return err
 	}
@@ -28,7 +28,7 @@ func (f *Flags) Run(cmd *cobra.Command, runTests func(*cobra.Command) ([]*testre
 	}
 
 	runs, err := runTests(cmd)
-	if f.liveCSV == nil { // the command was refused, and the measurements of an earlier one can have taken hours
+	if len(runs) == 0 { // the command was refused, and the measurements of an earlier one can have taken hours
 		files = files.WithoutCSV()
 	}
 

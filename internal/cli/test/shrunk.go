@@ -12,18 +12,17 @@ import (
 	"github.com/posnet/posnet/internal/cli/shrink"
 	"github.com/posnet/posnet/internal/cli/testreport"
 	"github.com/posnet/posnet/internal/manifest/document"
-	"github.com/posnet/posnet/internal/simnet"
 )
 
 // shrinkTimeout limits how long shrinking delays the report. One attempt on a large network can take minutes.
 const shrinkTimeout = 3 * time.Minute
 
 // writeShrunk shrinks a failed simulation, and writes the result next to its trace.
-func (f *testFlags) writeShrunk(ctx context.Context, c testCase, seed uint64, r *testreport.Run, p *testreport.Progress) error {
+func writeShrunk(ctx context.Context, c testCase, seed uint64, r *testreport.Run, p *testreport.Progress) error {
 	ctx, cancel := context.WithTimeoutCause(ctx, shrinkTimeout, fmt.Errorf("its time limit is %v", shrinkTimeout))
 	defer cancel()
 
-	o := f.failedSimulation(c, r, seed)
+	o := simulation(c, r.Test, seed)
 	smallest, err := shrink.Shrink(ctx, o, func(t *v1alpha1.PosTest) { p.Update("  shrinking (%s)", shrink.Size(t)) })
 	r.Note = fmt.Sprintf("shrunk from (%s) to (%s)", shrink.Size(r.Test), shrink.Size(smallest))
 	if err != nil {
@@ -34,8 +33,8 @@ func (f *testFlags) writeShrunk(ctx context.Context, c testCase, seed uint64, r 
 	t.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.TestKind))
 
 	path := filepath.Join(filepath.Dir(r.Logs), "shrunk.yaml")
-	flags := append([]string{"--simulate", "--seed", r.Seed}, f.settingArgs()...)
-	replay := replayCommand(&Flags{Files: []string{path}}, flags)
+	flags := append([]string{"--simulate", "--seed", r.Seed}, c.settings.args()...)
+	replay := replayCommand([]string{path}, c.command, flags)
 	text := fmt.Appendf(nil, "# %s\n", replay)
 	for i, object := range append([]any{t}, c.dependencies()...) {
 		encoded, err := document.EncodeYAML(object)
@@ -56,10 +55,6 @@ func (f *testFlags) writeShrunk(ctx context.Context, c testCase, seed uint64, r 
 	return nil
 }
 
-func (f *testFlags) failedSimulation(c testCase, r *testreport.Run, seed uint64) simnet.Options {
-	return simnet.Options{Network: c.network, Snapshot: c.snapshot, Test: r.Test, Seed: seed, Timing: new(f.timing(c, seed))}
-}
-
 // dependencies returns the objects that the test needs to run from a file of its own.
 func (c testCase) dependencies() []any {
 	var needed []any
@@ -67,7 +62,7 @@ func (c testCase) dependencies() []any {
 		o := document.Object{Fields: fields}
 		isNetwork := o.String("kind") == v1alpha1.Kind &&
 			o.String("metadata", "name") == c.network.Name && o.String("metadata", "namespace") == c.network.Namespace
-		isSnapshot := c.snapshot != nil && o.String("data", v1alpha1.SnapshotDataKey) != ""
+		isSnapshot := c.snapshot() != nil && o.String("data", v1alpha1.SnapshotDataKey) != ""
 
 		if isNetwork || isSnapshot {
 			needed = append(needed, fields)

@@ -1,39 +1,29 @@
 package test
 
 import (
-	"cmp"
-	"context"
 	"reflect"
 
 	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/internal/cli/experiment"
-	"github.com/posnet/posnet/internal/cli/testreport"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/simnet"
 )
 
 // variant is a test with one combination of --vary.
 type variant struct {
 	testCase
-	flags  *testFlags
 	levels experiment.Levels
 }
 
 // loadVariants checks all combinations, and returns those of each test.
-func (f *testFlags) loadVariants(factors []experiment.Factor) (tests [][]variant, err error) {
-	if !f.isBuiltIn { // no setting is to blame for an invalid file
-		if _, err := f.readFiles(); err != nil {
-			return nil, err
-		}
-	}
-	f.errs = distinctWriter{f.errs, map[string]bool{}}
-
+func (s suite) loadVariants(d driver) (tests [][]variant, err error) {
+	factors, traits := s.design.factors, d.traits()
 	combinations := experiment.Combine(factors)
+
 	for _, levels := range combinations {
 		var cases []testCase
-		flags, err := f.with(factors, levels)
+		settings, err := s.settings.with(factors, levels, s.errs)
 		if err == nil {
-			cases, err = flags.loadCases(f.errs)
+			cases, err = loadCases(s.source, settings, d)
 		}
 		if err != nil && len(factors) == 0 {
 			return nil, err
@@ -45,22 +35,22 @@ func (f *testFlags) loadVariants(factors []experiment.Factor) (tests [][]variant
 		if tests == nil {
 			tests = make([][]variant, len(cases))
 		}
-		if f.repeats() > maxReportedSeeds/len(combinations)/len(cases) {
+		if traits.rounds > maxReportedSeeds/len(combinations)/len(cases) {
 			return nil, usage.Errorf("%s with %s and %s are more than %d runs: use fewer values or %ss",
 				printable.Count(len(cases), "test"), printable.Count(len(combinations), "combination"),
-				printable.Count(f.repeats(), f.repeatNoun()), maxReportedSeeds, f.repeatNoun())
+				printable.Count(traits.rounds, traits.roundNoun()), maxReportedSeeds, traits.roundNoun())
 		}
 
 		for i, c := range cases {
 			if len(tests[i]) > 0 {
 				c.shareWith(tests[i][0].testCase)
 			}
-			tests[i] = append(tests[i], variant{c, flags, levels})
+			tests[i] = append(tests[i], variant{c, levels})
 		}
 	}
 
 	for _, variants := range tests {
-		if err := cmp.Or(checkEffects(factors, variants), pinGenerator(variants)); err != nil {
+		if err := checkEffects(factors, variants, d); err != nil {
 			return nil, err
 		}
 	}
@@ -80,33 +70,8 @@ func (c *testCase) shareWith(other testCase) {
 	for i := range spec.NumField() {
 		share(spec.Field(i), otherSpec.Field(i))
 	}
-	share(reflect.ValueOf(&c.snapshot).Elem(), reflect.ValueOf(other.snapshot))
+	share(reflect.ValueOf(&c.snapshots).Elem(), reflect.ValueOf(other.snapshots))
 
 	c.network.ObjectMeta = other.network.ObjectMeta
 	c.objects = other.objects
-}
-
-// simulateVariant is the variantRunner of the simulator. All variants use the same seeds.
-func simulateVariant(ctx context.Context, v variant, round int, _ *testreport.Progress) (*testreport.Run, error) {
-	seed := v.seed(round)
-	o := v.flags.simulation(v.testCase, seed)
-
-	r := v.flags.newRun(o.Test, seed)
-	if err := simnet.Run(ctx, o); err != nil {
-		r.Abort(err.Error())
-	}
-	return r, nil
-}
-
-func (v variant) seed(round int) uint64 { return v.flags.seed + uint64(round) }
-
-// runVariantProcesses is the variantRunner with a process for each node.
-func runVariantProcesses(ctx context.Context, v variant, _ int, p *testreport.Progress) (*testreport.Run, error) {
-	v.network = v.network.DeepCopy() // later rounds need it unchanged
-
-	r := v.flags.newRun(v.test.DeepCopy(), v.flags.seed)
-	if err := v.flags.runProcesses(ctx, v.testCase, r, p); err != nil {
-		r.Abort(err.Error())
-	}
-	return r, nil
 }

@@ -1,4 +1,4 @@
-package test
+package testcommand
 
 // "posnet test -- COMMAND" runs a user's command while the steps of a test inject faults. The command's success means
 // something only if a fault could have affected it. This file decides that for each step with faults, from two observations:

@@ -1,4 +1,4 @@
-package test
+package testcommand
 
 import (
 	"cmp"

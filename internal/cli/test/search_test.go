@@ -1,6 +1,7 @@
 package test
 
 import (
+	"strconv"
 	"strings"
 	"testing"
 
@@ -8,27 +9,25 @@ import (
 )
 
 func TestResultsAreLimited(t *testing.T) {
-	const firstSeed = 7
+	const seeds = 2 * maxReportedSeeds
 	test := &v1alpha1.PosTest{Status: v1alpha1.PosTestStatus{Steps: []v1alpha1.TestStepStatus{{Name: "a"}}}}
 
 	var warnings strings.Builder
-	f := &testFlags{errs: &warnings}
-	f.simulationFlags = simulationFlags{simulate: true, seed: firstSeed, seeds: 2 * maxReportedSeeds, hasSeedsFlag: true}
+	countResults := func(args ...string) (count int) {
+		args = append(args, "-f", "../../../config/samples/dev.yaml", "--simulate", "--seed", "7", "--seeds", strconv.Itoa(seeds))
+		_, d := parseArgs(t, &warnings, args...)
 
-	countResults := func() (count int) {
-		for i := range uint64(f.seeds) {
-			count += len(f.resultsOf(test, firstSeed+i))
+		s := newSeedSearch(d.(simulatorDriver), testCase{}, nil)
+		for round := range seeds {
+			count += len(s.rowsOf(test, round))
 		}
-		f.warnOfOmittedResults()
 		return count
 	}
 
 	if got := countResults(); got != 0 || warnings.Len() > 0 {
 		t.Errorf("without --output, %d results are kept, with the warnings %q", got, &warnings)
 	}
-
-	f.Output = "json"
-	if got := countResults(); got != maxReportedSeeds || !strings.Contains(warnings.String(), "--seed 10007") {
+	if got := countResults("-o", "json"); got != maxReportedSeeds || !strings.Contains(warnings.String(), "--seed 10007") {
 		t.Errorf("%d results are kept, with the warnings %q", got, &warnings)
 	}
 }
