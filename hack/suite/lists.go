@@ -26,6 +26,9 @@ func checkLists(t tiers) error {
 	for _, p := range append(slices.Clone(secondTierParts), mergePart) {
 		stale = append(stale, findUnmatched(p.patterns, subjects)...)
 	}
+	for _, s := range searches {
+		stale = append(stale, findUnmatched(s.patterns, tested)...)
+	}
 	stale = append(stale, findUnmatched(slices.Concat(startOrder, racePackages, mergeSimulators), tested)...)
 	stale = append(stale, findMissingPaths(namedPaths())...)
 	stale = append(stale, findMissingTests(mergeSamples)...)

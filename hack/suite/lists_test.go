@@ -16,6 +16,7 @@ func TestStaleEntryOfEachListIsAnError(t *testing.T) {
 		"startOrder": &startOrder, "racePackages": &racePackages, "nestedModules": &nestedModules,
 		"taggedJobs": &taggedJobs[0].packages, "secondTierParts": &secondTierParts[0].patterns, "mergePart": &mergePart.patterns,
 		"mergeSimulators": &mergeSimulators, "mutatedPackages": &mutatedPackages, "safetyRules": &safetyRules,
+		"searches": &searches[0].patterns,
 	} {
 		original := *list
 		for _, entry := range []string{"node/moved", "node/moved/...", "node/moved.go"} {

@@ -31,7 +31,7 @@ func longGroups() []longGroup {
 
 var searchParts = []longPart{
 	{name: "sim", args: "sim SEEDS=200" + longTimeout},
-	{name: "sim-operator", args: "sim-operator SEEDS=500" + longTimeout},
+	{name: "sim-operator", args: "search PART=sim-operator" + longTimeout},
 	{name: "sim-twins", args: "sim-twins TWIN_ROUNDS=3" + longTimeout},
 	{name: "scenarios-local", args: "scenarios-local"},
 	{name: "cluster-model", args: "cluster-model SEEDS=8" + longTimeout},

@@ -3,6 +3,7 @@
 //	go run -C hack/suite . first [-seed N] [-- FLAGS]                            # flags for "go test"
 //	go run -C hack/suite . both [-seed N] [-cover DIR] [-part NAME] [-- FLAGS]   # seed and flags of the second tier
 //	go run -C hack/suite . long [-seed N] [-part NAMES]
+//	go run -C hack/suite . search -part NAME [-seed N] [-seeds N] [-- FLAGS]
 //	go run -C hack/suite . race [-seed N]
 //	go run -C hack/suite . jitter [-seed N] [ARGUMENTS]                          # packages and flags for "go test"
 //	go run -C hack/suite . mutants [-seed N] [-sample N] [PATHS]                 # of packages or files
@@ -32,13 +33,14 @@ func main() {
 
 func run(args []string) error {
 	if len(args) == 0 {
-		return errors.New("a command is required: first, both, long, race, jitter or mutants")
+		return errors.New("a command is required: first, both, long, search, race, jitter or mutants")
 	}
 
 	flags := flag.NewFlagSet(args[0], flag.ExitOnError)
-	seed := flags.String("seed", defaultSeed, "seed of the random tests")
+	seed := flags.String("seed", defaultSeed, "seed of the random tests; in a search, the first one")
+	seeds := flags.String("seeds", "", "number of seeds of a search; by default, that of its part")
 	coverDir := flags.String("cover", "", "write coverage data, also of child processes, to this `directory`")
-	partName := flags.String("part", "", "run only this part of the second tier, or these parts of the long tests")
+	partName := flags.String("part", "", "run only this part of the second tier or of the searches, or these parts of the long tests")
 	sample := flags.Int("sample", 40, "number of mutants per package")
 	if err := flags.Parse(args[1:]); err != nil {
 		return err
@@ -71,6 +73,8 @@ func run(args []string) error {
 		if parts, err = selectParts(longGroups(), *partName); err == nil {
 			err = runLong(ctx, os.Stdout, parts, *seed)
 		}
+	case "search":
+		err = runSearch(ctx, os.Stdout, t, *partName, *seed, *seeds, flags.Args())
 	case "race":
 		_, err = runSuite(ctx, os.Stdout, suite{stages: [][]job{raceJobs()}}.withSeed(*seed))
 	case "jitter":
@@ -78,7 +82,7 @@ func run(args []string) error {
 	case "mutants":
 		err = runMutants(ctx, *seed, *sample, flags.Args())
 	default:
-		err = fmt.Errorf("unknown command %q: use first, both, long, race, jitter or mutants", args[0])
+		err = fmt.Errorf("unknown command %q: use first, both, long, search, race, jitter or mutants", args[0])
 	}
 	return err
 }

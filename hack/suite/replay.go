@@ -13,7 +13,7 @@ import (
 const replayPrefix = "replay: "
 
 // replayedVariables select the tier, the seeds and the race detector.
-var replayedVariables = []string{"CGO_ENABLED", fullVariable, seedVariable, rapidSeedVariable}
+var replayedVariables = []string{"CGO_ENABLED", fullVariable, searchVariable, seedVariable, rapidSeedVariable}
 
 // printReplays prints a command for each top-level test that has failed, or for its package if no test has started.
 func printReplays(out io.Writer, execution *testjson.Execution, s suite) {
@@ -88,5 +88,5 @@ func (j job) replayCommand(path, test string) string {
 	if test != "" {
 		words = append(words, "-run", "'^"+test+"$'")
 	}
-	return strings.Join(words, " ")
+	return strings.Join(append(words, j.binaryArgs...), " ")
 }

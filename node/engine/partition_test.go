@@ -1,8 +1,6 @@
 package engine
 
 import (
-	"flag"
-	"fmt"
 	"math/rand/v2"
 	"sync"
 	"testing"
@@ -67,33 +65,15 @@ func TestOneNodeIsPartitioned(t *testing.T) {
 	})
 }
 
-var (
-	chaosSeeds = flag.Int("chaos-seeds", 12, "how many seeds TestChaos plays")
-	chaosSeed  = flag.Int64("chaos-seed", -1, "play this one seed only")
-)
-
 // TestChaos stops, starts and disconnects nodes and drops messages at random. No two nodes commit
 // different blocks, and afterwards the chain continues.
 func TestChaos(t *testing.T) {
 	suitetest.Long(t)
 
-	first := suitetest.Seed(t)
-	for i := range uint64(*chaosSeeds) {
-		n := first + i
-		if *chaosSeed >= 0 {
-			n = uint64(*chaosSeed)
-		}
-		t.Run(fmt.Sprint(n), func(t *testing.T) {
-			defer func() {
-				if t.Failed() {
-					t.Logf("replay: go test ./node/engine -run TestChaos -chaos-seed=%d", n)
-				}
-			}()
-			runSynctest(t, func(t *testing.T) { runChaos(t, rand.New(rand.NewPCG(n, 1))) })
+	for _, seed := range suitetest.SeedsFrom(t, suitetest.Seed(t), 12, 12) {
+		suitetest.RunSeed(t, seed, func(t *testing.T) {
+			runSynctest(t, func(t *testing.T) { runChaos(t, rand.New(rand.NewPCG(seed, 1))) })
 		})
-		if *chaosSeed >= 0 {
-			return
-		}
 	}
 }
 

@@ -27,26 +27,20 @@ const (
 func TestPauseDoesNotStallTheChain(t *testing.T) {
 	suitetest.Long(t)
 
-	runPauseSeeds(t, suitetest.ByTier[uint64](t, 12, 24), 0)
+	runPauseSeeds(t, suitetest.Seeds(t, 12, 24), 0)
 }
 
 // With a block per second, a record waits up to that second even without a pause.
 func TestPauseDoesNotStallASlowChain(t *testing.T) {
-	runPauseSeeds(t, suitetest.ByTier[uint64](t, 2, 8), time.Second)
+	runPauseSeeds(t, suitetest.Seeds(t, 2, 8), time.Second)
 }
 
 // runPauseSeeds runs a trial for each seed. Unless longInterval is 0, it is the block interval, and adds to the limit.
-func runPauseSeeds(t *testing.T, seeds uint64, longInterval time.Duration) {
-	first, pauses := suitetest.FirstSeed(t), suitetest.ByTier(t, 2, len(pausePoints))
-	for i := range seeds {
-		t.Run(fmt.Sprint("seed=", first+i), func(t *testing.T) {
-			defer func() {
-				if t.Failed() {
-					t.Logf("replay: %s=1 %s=%d go test ./node/engine -run '%s$'",
-						suitetest.FullVariable, suitetest.SeedVariable, suitetest.Seed(t), t.Name())
-				}
-			}()
-			runSynctest(t, func(t *testing.T) { newPauseTrial(t, first+i, longInterval).check(pauses, longInterval+maxExtraWait) })
+func runPauseSeeds(t *testing.T, seeds []uint64, longInterval time.Duration) {
+	pauses := suitetest.ByTier(t, 2, len(pausePoints))
+	for _, seed := range seeds {
+		suitetest.RunSeed(t, seed, func(t *testing.T) {
+			runSynctest(t, func(t *testing.T) { newPauseTrial(t, seed, longInterval).check(pauses, longInterval+maxExtraWait) })
 		})
 	}
 }

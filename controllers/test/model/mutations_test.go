@@ -1,7 +1,6 @@
 package model
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -84,7 +83,7 @@ func withoutStalled(reason string) func(*v1alpha1.PosNetworkStatus) {
 // Each mutation is a defect that an operator has had. No seed is chosen for it.
 func TestModelFindsMutations(t *testing.T) {
 	suitetest.FullOnly(t, "it needs hundreds of seeds")
-	maxSeeds := cmp.Or(*seedCount, 2000)
+	const maxSeeds uint64 = 2000
 
 	t.Run("a reset lists snapshots from the cache", findCachedSnapshots)
 

@@ -15,7 +15,7 @@ import (
 const OwnerVariable = "POSNET_TEST_OWNER"
 
 // suiteVariables are the variables with the prefix POSNET_ that are meant for the tests.
-var suiteVariables = []string{FullVariable, SeedVariable, "POSNET_TEST_LOG", "POSNET_PICTURES"}
+var suiteVariables = []string{FullVariable, SeedVariable, SearchVariable, "POSNET_TEST_LOG", "POSNET_PICTURES"}
 
 // hostVariables are the user's other settings that would change a test.
 var hostVariables = []string{
