@@ -52,7 +52,7 @@ func needsRequeue(s *state.Observed, d *state.Desired, out *state.Outcome) bool 
 
 // hasObstacle reports whether the status names a problem, whose cause can end unnoticed.
 func hasObstacle(s *state.Observed, d *state.Desired, out *state.Outcome) bool {
-	hasNodeIssue := len(s.PodIssues) > 0 || len(keyIssues(s, d)) > 0 || len(d.Actions.Risks) > 0
+	hasNodeIssue := len(s.PodIssues) > 0 || len(s.KeyIssues(d)) > 0 || len(d.Actions.Risks) > 0
 	isBlocked := len(out.Blockers) > 0 || len(d.Actions.Blockers) > 0
 
 	return hasNodeIssue || isBlocked || s.AwaitsNodes(d)

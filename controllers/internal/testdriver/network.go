@@ -31,6 +31,7 @@ type Network struct {
 
 	// IsAccepted reports whether an error of a spec does not count for this network.
 	IsAccepted func(*field.Error) bool
-	// Observe returns the observation from which the status of the network follows at a time.
-	Observe func(time.Time) conditions.Observation
 }
+
+// StatusInput returns the observation from which the status of a network follows at a time.
+type StatusInput func(time.Time) conditions.Observation

@@ -29,7 +29,7 @@ const (
 )
 
 // observe returns the state of the network for its test. The time is zero if there is none yet.
-func (r *Runner) observe(n *Network, h *History) nettest.Observation {
+func (r *Runner) observe(n *Network, input StatusInput, h *History) nettest.Observation {
 	o := nettest.Observation{
 		Time:      n.testTime(),
 		Network:   n.PosNetwork.DeepCopy(),
@@ -54,7 +54,7 @@ func (r *Runner) observe(n *Network, h *History) nettest.Observation {
 		}
 	}
 
-	network := n.Observe(o.Time)
+	network := input(o.Time)
 	if n.Polled.Validators == nil { // then no change of stake is planned, which must not count as rolled out
 		network.Progress = cmp.Or(network.Progress, "no node has reported the stakes")
 	}

@@ -120,12 +120,12 @@ func TestObserve(t *testing.T) {
 		node := conditions.Node{Name: "b", Stake: 1, Status: &message.Status{Ready: true, Voting: true}}
 		stakes := &message.Validators{TotalStake: 1, Validators: []message.Validator{{Name: "b", Stake: 1, EffectiveStake: 1}}}
 		n.Polled.Nodes, n.Polled.Validators = []nodemonitor.Node{{Node: node}}, stakes
-		n.Observe = func(at time.Time) conditions.Observation {
+		input := func(at time.Time) conditions.Observation {
 			return conditions.Observation{Time: at, Nodes: []conditions.Node{node}, Validators: stakes}
 		}
 
 		tt.change(n)
-		o := new(Runner).observe(n, &History{})
+		o := new(Runner).observe(n, input, &History{})
 		isReady := meta.IsStatusConditionTrue(o.Network.Status.Conditions, v1alpha1.ConditionReady)
 		if _, hasNode := o.Nodes["b"]; isReady != tt.isReady || hasNode != tt.hasNode {
 			t.Errorf("%s: ready %t, with the nodes %v", name, isReady, o.Nodes)

@@ -131,7 +131,7 @@ func ignoreOutdated(err error) error {
 
 // Update advances the test by the current state of the network. It also does so while the changes of a step
 // fail, so that the time limits apply.
-func (r *Runner) Update(ctx context.Context, n *Network, h *History) error {
+func (r *Runner) Update(ctx context.Context, n *Network, input StatusInput, h *History) error {
 	h.observeEquivocation(n.Polled)
 	t := n.Test
 	if t == nil {
@@ -146,7 +146,7 @@ func (r *Runner) Update(ctx context.Context, n *Network, h *History) error {
 		return r.abortTest(ctx, t.PosTest, reason)
 	}
 
-	o := r.observe(n, h)
+	o := r.observe(n, input, h)
 	if o.Time.IsZero() {
 		return nil // this process has not polled the nodes yet
 	}

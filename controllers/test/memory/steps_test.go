@@ -43,6 +43,13 @@ func TestStepsChangeOnlyTheirOwnResults(t *testing.T) {
 			test.Namespace, test.Name = alpha.Namespace, "test"
 			c.check(c.client.Create(c.t.Context(), test))
 		},
+		"a test runs": func(c *memoryCluster) {
+			c.reconcile()
+			c.startPods("a", "b", "c", "d")
+			c.startStep(v1alpha1.TestStep{})
+			c.advance(10 * time.Second)
+			c.poll(1)
+		},
 		"an object is rejected": func(c *memoryCluster) { c.rejected = "alpha" },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -83,6 +90,11 @@ func TestStepsChangeOnlyTheirOwnResults(t *testing.T) {
 			freeze("the plan", d)
 
 			h.Writer.Apply(t.Context(), s, d, out)
+			freeze("the tested network", out.Tested)
+
+			h.Test.Advance(t.Context(), s, d, out)
+			freeze("the outcome", out)
+
 			if _, err = h.Status.Update(t.Context(), s, d, out); !apierrors.IsConflict(err) { // see reconcile
 				c.check(err)
 			}

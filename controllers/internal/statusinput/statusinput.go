@@ -1,4 +1,6 @@
-package status
+// Package statusinput turns the results of a reconcile into the input of package conditions. The status of a network follows
+// from it, and so does what a running test sees of that status.
+package statusinput
 
 import (
 	"cmp"
@@ -22,7 +24,8 @@ import (
 	"github.com/posnet/posnet/internal/manifest/topology"
 )
 
-func observation(s *state.Observed, d *state.Desired, out *state.Outcome, now time.Time) conditions.Observation {
+// Build returns the input at a time. It changes none of its arguments.
+func Build(s *state.Observed, d *state.Desired, out *state.Outcome, now time.Time) conditions.Observation {
 	n, hasPods := s.Network, len(s.Cluster.Pods) > 0
 	o := conditions.Observation{
 		Time: now, Generation: n.Generation, Paused: n.Spec.Paused, StallTimeout: conditions.StallTimeout(n.Spec.Consensus),
@@ -132,18 +135,10 @@ func sortedPodIssues(s *state.Observed, d *state.Desired) (failed, waiting []con
 	return failed, waiting
 }
 
-// keyIssues returns the issues of the keys and the genesis, unless they are replaced anyway.
-func keyIssues(s *state.Observed, d *state.Desired) []conditions.Issue {
-	if d.ReplacesEmptyChain {
-		return nil
-	}
-	return s.Keys.Issues
-}
-
 // validatorIssues returns what prevents validators from running, now or after a restart.
 func validatorIssues(s *state.Observed, d *state.Desired) []conditions.Issue {
 	failed, waiting := sortedPodIssues(s, d)
-	out := slices.Concat(lossIssues(s), d.Actions.Risks, keyIssues(s, d), failed, waiting, s.ServiceIssues, votingIssues(s))
+	out := slices.Concat(lossIssues(s), d.Actions.Risks, s.KeyIssues(d), failed, waiting, s.ServiceIssues, votingIssues(s))
 	for _, n := range s.Nodes.Nodes {
 		if n.WrongIdentity {
 			out = append(out, conditions.Issue{Reason: conditions.ReasonWrongIdentity, Message: n.Issue})
@@ -159,7 +154,7 @@ func allBlockers(s *state.Observed, d *state.Desired, out *state.Outcome) []cond
 		return blockers
 	}
 	if s.Keys.Genesis == nil { // then no object can change
-		blockers = append(blockers, keyIssues(s, d)...)
+		blockers = append(blockers, s.KeyIssues(d)...)
 	}
 	if changes, differs := immutableChanges(s); differs && !s.Network.Spec.Paused && !s.Reset.IsRequested() {
 		// It goes first, because the schema admits the revert only while a condition has this reason.
