@@ -32,7 +32,7 @@ func (w objectWriter) applyBudget(ctx context.Context, budget *policyv1.PodDisru
 		return resources.CoversPodOf(old, own)
 	})
 
-	isApplied := !isStillNeeded && w.out.RecordError(w.applier.Apply(ctx, w.state.Network, budget, live))
+	isApplied := !isStillNeeded && w.out.Succeeded(w.applier.Apply(ctx, w.state.Network, budget, live))
 	if !isApplied {
 		w.out.FailedBudgets = append(w.out.FailedBudgets, budget)
 	}

@@ -26,7 +26,7 @@ func (w *Writer) deleteEmptyChain(ctx context.Context, cluster *state.Cluster, o
 		metav1.SetMetaDataAnnotation(&givenUp.ObjectMeta, lifecycle.AnnotationGivenUp, "true")
 
 		patch := client.MergeFromWithOptions(authority, client.MergeFromWithOptimisticLock{})
-		if !out.RecordError(w.Applier.Patch(ctx, givenUp, patch)) {
+		if !out.Succeeded(w.Applier.Patch(ctx, givenUp, patch)) {
 			return
 		}
 	}
@@ -40,7 +40,7 @@ func (w *Writer) deleteEmptyChain(ctx context.Context, cluster *state.Cluster, o
 
 func deleteAll(ctx context.Context, applier *apply.Applier, out *state.Outcome, objects []resources.Object) {
 	for _, o := range objects {
-		out.RecordError(applier.Delete(ctx, o))
+		out.Report(applier.Delete(ctx, o))
 	}
 }
 

@@ -29,7 +29,7 @@ func (w objectWriter) inheritMetadata(ctx context.Context) {
 
 		err := w.applier.Patch(ctx, updated, client.MergeFromWithOptions(live, client.MergeFromWithOptimisticLock{}))
 		if !apierrors.IsConflict(err) { // the update of the cache triggers another reconcile
-			w.out.RecordError(client.IgnoreNotFound(err))
+			w.out.Report(client.IgnoreNotFound(err))
 		}
 	}
 }

@@ -32,6 +32,6 @@ func (w objectWriter) retryMissingPods(ctx context.Context) {
 		}
 
 		patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q}}}`, annotationRetry, now)
-		w.out.RecordError(client.IgnoreNotFound(w.applier.Patch(ctx, set, client.RawPatch(apitypes.MergePatchType, patch))))
+		w.out.Report(client.IgnoreNotFound(w.applier.Patch(ctx, set, client.RawPatch(apitypes.MergePatchType, patch))))
 	}
 }

@@ -59,5 +59,5 @@ func (w objectWriter) scale(ctx context.Context, live *appsv1.StatefulSet, repli
 
 	const format = `{"metadata":{"uid":%q},"spec":{"replicas":%d,"updateStrategy":{"type":"RollingUpdate","rollingUpdate":{"partition":1}}}}`
 	patch := client.RawPatch(apitypes.MergePatchType, fmt.Appendf(nil, format, live.UID, replicas))
-	w.out.RecordError(client.IgnoreNotFound(w.applier.Patch(ctx, live, patch)))
+	w.out.Report(client.IgnoreNotFound(w.applier.Patch(ctx, live, patch)))
 }
