@@ -1,20 +1,27 @@
 package archive
 
-// LostEvents returns the blocks that outlast a deletion, but without their events. It looks at those within keepBlocks, and
-// at all blocks of an archive. Backfill restores no events, so no such gap is awaited.
+// LostEvents returns the blocks whose events a deletion would destroy, although peers keep the blocks themselves.
+//
+// A node has the events of a block only if it has executed that block. Backfill fetches old blocks without executing them.
+// So a block is in a gap if all of this holds:
+//
+//   - A deleted node has executed it, and should keep it: it is within keepBlocks, or the node is an archive.
+//   - No peer has executed it.
+//   - A peer stores it, or is fetching it. Otherwise the block itself would be lost, which PlanDeletion reports.
 //
 // For example, at height 6000 with keepBlocks 1000, let the node have executed all its blocks, and its peers those from 5501
 // on. They have backfilled the older ones. The gap is 5001 to 5500.
 //
-// Blocks that no peer stores or fetches are left to PlanDeletion. So a gap needs a peer that reports backfill, and it does
-// not matter that nodes prune or commit at different times.
+// The last two conditions require a peer that reports backfill. So it does not matter that nodes prune or commit at different times.
+//
+// Waiting cannot close such a gap, because no node fetches events. Its state is therefore Absent, for which IsAwaited is false.
 func LostEvents(d Deletion) (gaps Verdict) {
 	d = d.observed()
 
-	var stored, executed []Range
+	var storedByPeers, executedByPeers []Range
 	for _, peer := range d.Peers {
-		stored = append(stored, peer.afterBackfill(d))
-		executed = append(executed, peer.mayHaveExecuted(d.Head))
+		storedByPeers = append(storedByPeers, peer.afterBackfill(d))
+		executedByPeers = append(executedByPeers, peer.mayHaveExecuted(d.Head))
 	}
 
 	for _, node := range d.Nodes {
@@ -22,9 +29,12 @@ func LostEvents(d Deletion) (gaps Verdict) {
 		protected := node.mayHaveExecuted(d.Head)
 		protected.First = max(protected.First, d.firstKeptBy(node))
 
-		for _, lastCopy := range protected.without(executed) {
-			withoutPeer := lastCopy.without(stored)
-			for _, blocks := range lastCopy.without(withoutPeer) {
+		for _, executedOnlyHere := range protected.without(executedByPeers) {
+			// The second subtraction leaves the intersection of executedOnlyHere and storedByPeers.
+			storedOnlyHere := executedOnlyHere.without(storedByPeers)
+			keptWithoutEvents := executedOnlyHere.without(storedOnlyHere)
+
+			for _, blocks := range keptWithoutEvents {
 				gaps = append(gaps, Gap{Node: node.Name, Blocks: blocks, IsOfEvents: true, Backfill: Backfill{State: Absent}})
 			}
 		}
