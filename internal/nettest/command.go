@@ -106,7 +106,7 @@ func (w commandWatch) observe() int64 {
 	return c.Height
 }
 
-// await sets progress unless the test may pass. It is called when all other checks hold. The records may stay in
+// await holds up the test unless it may pass. It is called when all other checks hold. The records may stay in
 // the pools up to a time limit.
 func (w commandWatch) await(limit time.Duration) outcome {
 	if w.Command == CommandNone || HasAwaitedCommand(w.status) {
@@ -115,7 +115,7 @@ func (w commandWatch) await(limit time.Duration) outcome {
 
 	// Also if the check holds now, one more observation follows: this one can have read the accounts from a node
 	// that lacks the last block.
-	w.progress = "the final check waits for the command and its records"
+	w.wait("the final check waits for the command and its records")
 	c := w.check("", checkSettlement)
 	if c.Time == nil {
 		return outcome{}

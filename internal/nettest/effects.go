@@ -25,24 +25,23 @@ const (
 // faultWatch compares what the nodes report with the faults of the current step.
 type faultWatch struct{ *view }
 
-// confirm sets progress to why the network is not in the state that the step requires, and ends the
-// test if that lasts too long.
+// confirm holds up the step while the network is not in the state that it requires, and ends the test if that lasts too long.
 func (w faultWatch) confirm() outcome {
 	current, s := w.step()
 	starting := w.findStarting()
 	timeout := faultTimeout
 	prefix := "the step had no effect: "
 
-	w.progress = cmp.Or(w.findUnapplied(), starting, w.findUnconfirmed())
-	if w.progress == "" {
-		w.progress = outageGuard(w).await()
+	issue := cmp.Or(w.findUnapplied(), starting, w.findUnconfirmed())
+	if issue == "" {
+		issue = outageGuard(w).await()
 	}
 
 	switch {
 	case w.test.load != nil && w.Load == nil:
-		w.progress = "the load generator does not respond: " + w.LoadError
+		issue = "the load generator does not respond: " + w.LoadError
 		prefix = ""
-	case w.progress == "":
+	case issue == "":
 		s.ConfirmTime = *w.now()
 		return outcome{}
 	case s.StartTime == nil && (len(current.Wipe) > 0 || starting != "" || pendingEdit(w.status) != nil),
@@ -50,13 +49,14 @@ func (w faultWatch) confirm() outcome {
 		timeout = w.restartTimeout()
 	}
 
+	w.wait(issue)
 	switch {
 	case w.Time.Sub(s.ConfirmTime.Time) <= timeout:
 		return outcome{}
-	case w.progress == starting:
+	case issue == starting:
 		return w.timeOut(w.check("", checkRecovery), fmt.Sprintf("%s within %v", starting, timeout))
 	}
-	return outcome{verdict: v1alpha1.VerdictError, message: prefix + w.progress}
+	return outcome{verdict: v1alpha1.VerdictError, message: prefix + issue}
 }
 
 // findStarting returns which node has yet to return from the previous step. The final check waits for it by itself.
@@ -238,7 +238,7 @@ func (w faultWatch) findBans(names []string) (string, bool) {
 // the next step must not wipe the nodes that this one depends on. A probe has time limits of its own.
 func (w faultWatch) awaitEffect(c *v1alpha1.TestCheck, overtime time.Duration) outcome {
 	if c.Name == checkProbe && w.Ledger.Probe.Order.Node != "" {
-		w.progress = c.Evidence
+		w.wait(c.Evidence)
 		return outcome{}
 	}
 	if c.Name != testfault.Wipe {
@@ -250,6 +250,6 @@ func (w faultWatch) awaitEffect(c *v1alpha1.TestCheck, overtime time.Duration) o
 		return w.timeOut(c,
 			fmt.Sprintf("a wiped node was not restored within %v after the step: %s", limit, c.Evidence))
 	}
-	w.progress = c.Evidence
+	w.wait(c.Evidence)
 	return outcome{}
 }

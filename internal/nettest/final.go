@@ -29,7 +29,7 @@ func (f finalCheck) evaluate(s *v1alpha1.TestStepStatus) outcome {
 		if limit := f.restartTimeout(); f.waitedSince(s.StartTime.Time) >= limit {
 			return editWatch(f).fail(edit, limit)
 		}
-		f.progress = edit.Evidence
+		f.wait(edit.Evidence)
 		return outcome{}
 	}
 
@@ -52,8 +52,8 @@ func (f finalCheck) evaluate(s *v1alpha1.TestStepStatus) outcome {
 		}
 	}
 
-	if o := commandWatch(f).await(recoveryTimeout + slowBlocks(next)); f.progress != "" {
-		f.status.Network.TermTime = f.now() // a check that no longer holds gets its whole time limit
+	if o := commandWatch(f).await(recoveryTimeout + slowBlocks(next)); f.isWaiting {
+		f.restartTimeLimits(f.Time) // a check that no longer holds gets its whole time limit
 		return o
 	}
 
@@ -96,7 +96,7 @@ func (f finalCheck) awaitRecovery(c *v1alpha1.TestCheck, next forecast, elapsed 
 	case c.Name == checkLiveness && c.Evidence == printable.Line(next.explainNever(), maxEvidenceBytes):
 		return f.giveUp(c, c.Evidence) // a doubt is no evidence, and waiting does not remove it
 	case elapsed < limit:
-		f.progress = c.Evidence
+		f.wait(c.Evidence)
 		return outcome{}
 	case c.Name == checkTransfers && !next.isDue && explainer(f).rules() != "":
 		return f.giveUp(c,
@@ -190,9 +190,7 @@ func (f finalCheck) awaitTerm(s *v1alpha1.TestStepStatus) outcome {
 	if c == nil || end <= seen.Height {
 		return outcome{}
 	}
-	if seen.TermTime == nil || seen.TermTime.Before(&seen.BlockTime) {
-		seen.TermTime = seen.BlockTime.DeepCopy()
-	}
+	f.restartTimeLimits(seen.BlockTime.Time) // so a halt still reaches the limits
 
 	blocks := s.Height - s.FromHeight
 	elapsed := seen.BlockTime.Sub(s.StartTime.Time).Seconds()

@@ -18,7 +18,7 @@ func finalAfterEdit() viewFixture { return viewOf("{apply: {image: x}}").disposa
 // evaluateFinal returns the outcome of the final check, or what it waits for.
 func (f viewFixture) evaluateFinal() string {
 	o := finalCheck(f).evaluate(f.span())
-	return cmp.Or(viewOutcome(o), "waits: "+f.progress)
+	return cmp.Or(viewOutcome(o), "waits: "+f.waitMessage)
 }
 
 func (f viewFixture) rolledOut() viewFixture {

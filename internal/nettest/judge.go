@@ -136,7 +136,7 @@ func (j *judge) visit() outcome {
 		return o
 	}
 
-	if !j.wasDue || j.progress != "" || j.isOver() || !j.awaitsUntil() {
+	if !j.wasDue || j.isWaiting || j.isOver() || !j.awaitsUntil() {
 		return outcome{}
 	}
 	if r := values.eval(j.current.until); r.isTrue {
@@ -169,7 +169,7 @@ func (j *judge) decide() outcome {
 		return j.giveUpOn(j.check(j.span.Name, checkAlways), always)
 	}
 
-	if j.progress != "" { // the faults must be confirmed at the end
+	if j.isWaiting { // the faults must be confirmed at the end
 		return outcome{}
 	}
 	if j.isReplaying && (ledgerState{j.view}).isAwaitedBy(j.current) {

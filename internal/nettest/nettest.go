@@ -205,7 +205,7 @@ func Abort(status *v1alpha1.PosTestStatus, now time.Time, reason string) {
 // Wait reports in the status why a test has not begun, for example because another one runs.
 func Wait(status *v1alpha1.PosTestStatus, now time.Time, reason string) {
 	r := runAt(status, now)
-	r.progress = reason
+	r.wait(reason)
 	r.setConditions()
 }
 

@@ -93,7 +93,7 @@ func (t nodeTable) observeCatchUp() {
 		return
 	}
 
-	t.status.Network.TermTime = t.now()
+	t.restartTimeLimits(t.Time)
 	if s.StartTime == nil {
 		s.ConfirmTime = *t.now()
 	}

@@ -51,7 +51,7 @@ func (r *run) awaitNetwork() {
 	case o.verdict != "":
 		r.status.Cause = printable.Line(o.evidence(), maxEvidenceBytes)
 		r.finish(o.verdict, o.message)
-	case r.progress == "":
+	case !r.isWaiting:
 		r.beginTest()
 	}
 }
@@ -232,7 +232,7 @@ func (r *run) observeOrders() outcome {
 		return o
 	}
 
-	if _, s := r.step(); s.StartTime == nil || r.progress != "" {
+	if _, s := r.step(); s.StartTime == nil || r.isWaiting {
 		return outcome{}
 	}
 	faultWatch{r.view}.observeEffects()
@@ -243,7 +243,7 @@ func (r *run) observeOrders() outcome {
 func (r *run) continueStep(j *judge) outcome {
 	current, s := r.step()
 	switch {
-	case r.progress != "":
+	case r.isWaiting:
 		return outcome{}
 	case s.StartTime == nil:
 		r.startStep()
@@ -329,7 +329,7 @@ func (r *run) finish(verdict v1alpha1.Verdict, message string) {
 
 // setConditions sets the conditions that kstatus and "kubectl wait" expect.
 func (r *run) setConditions() {
-	reason, text := "Running", r.progress
+	reason, text := "Running", r.waitMessage
 	if r.status.Verdict != "" {
 		reason, text = string(r.status.Verdict), r.message
 	} else if len(r.status.Steps) == 0 {

@@ -61,7 +61,7 @@ func (s start) setClock() {
 	}
 }
 
-// await sets progress to what the first step waits for, and ends the test if that cannot come.
+// await holds up the first step until it can begin, and ends the test if it never will.
 func (s start) await() outcome {
 	if err := s.findMistake(); err != nil {
 		return outcome{verdict: v1alpha1.VerdictError, message: err.Error()}
@@ -76,17 +76,21 @@ func (s start) await() outcome {
 		return outcome{verdict: v1alpha1.VerdictError, message: ignored}
 	}
 
-	s.progress = s.findIssue()
+	issue := s.findIssue()
 	if s.isReplaying() {
-		s.status.Network.TermTime = s.now()
+		s.restartTimeLimits(s.Time)
 	}
-
-	mayBecomeReady := s.waitedSince(s.status.StartTime.Time) <= startTimeout && !isDamaged(s.Network, s.Time)
-	if s.progress == "" || mayBecomeReady {
+	if issue == "" {
 		return outcome{}
 	}
 
-	message := s.progress
+	s.wait(issue)
+	mayBecomeReady := s.waitedSince(s.status.StartTime.Time) <= startTimeout && !isDamaged(s.Network, s.Time)
+	if mayBecomeReady {
+		return outcome{}
+	}
+
+	message := issue
 	if s.Network != nil {
 		nodeTable(s).update()
 		idle := explainer(s).idleValidators(s.Time.Sub(s.status.Network.BlockTime.Time))

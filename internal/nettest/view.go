@@ -20,9 +20,13 @@ type view struct {
 
 	wholeLedger Ledger // also has the state that only measures read; see Test.hideMeasuredState
 
-	lag      int64  // see nodeTable.measureLag
-	slowest  string // the node with this lag
-	progress string // what the test waits for
+	lag     int64  // see nodeTable.measureLag
+	slowest string // the node with this lag
+
+	// isWaiting keeps the test from beginning, and a step from starting or passing, for the rest of this observation.
+	isWaiting bool
+	// waitMessage tells the user why. No decision reads it.
+	waitMessage string
 
 	// running has the nodes whose processes run at a moment between two observations; nil: it is the time of this one.
 	running map[string]bool
@@ -136,7 +140,28 @@ func (v *view) orderedEquivocators() []string {
 	return slices.Compact(names)
 }
 
-// waitedSince returns how long the test has waited since a start, or since the last progress of a replay, a term or a command.
+// wait holds up the test until the next observation, which decides again.
+func (v *view) wait(message string) {
+	v.isWaiting = true
+	v.waitMessage = message
+}
+
+// restartTimeLimits lets the test's own time limits count from a moment, unless they count from a later one already.
+// It is the only writer of TermTime, and waitedSince the only reader.
+//
+// Those limits should end a test whose network is stuck. Four things can take longer on a healthy network:
+//
+//   - A starting node replays the chain before the first step.
+//   - A node catches up with the blocks from before the current step.
+//   - The final check waits for the end of a jail term, or for the height from which edited stakes count.
+//   - The final check waits for the user's command.
+func (v *view) restartTimeLimits(from time.Time) {
+	if seen := v.status.Network; seen.TermTime == nil || from.After(seen.TermTime.Time) {
+		seen.TermTime = &metav1.MicroTime{Time: from}
+	}
+}
+
+// waitedSince returns how long the test has waited since a start, or since a later restartTimeLimits.
 func (v *view) waitedSince(start time.Time) time.Duration {
 	if t := v.status.Network.TermTime; t != nil && t.After(start) {
 		start = t.Time
