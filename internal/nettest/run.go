@@ -3,7 +3,6 @@ package nettest
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -152,112 +151,6 @@ func (r *run) beginStep() {
 	}
 }
 
-// updateStep takes in what only the observation knows, and then goes through the history.
-func (r *run) updateStep() {
-	if reason := r.findInterference(); reason != "" {
-		r.finishStep(v1alpha1.VerdictError, reason)
-		return
-	}
-	r.ensureBaseline()
-
-	current, s := r.step()
-	wasDue := isUntilDue(r.view)
-	if (faultWatch{r.view}).findWipedDown() != "" {
-		s.Extension.Duration = r.Time.Sub(s.StartTime.Time)
-	}
-
-	paceWatch{r.view}.observe()
-	lostBlocks := invariants{r.view}.findLostBlocks()
-	processes, exits := processWatch{r.view}.observe() // needs the table of the previous observation
-	nodeTable{r.view}.update()
-	nodeTable{r.view}.recordStakes()
-	nodeTable{r.view}.measureLag()
-	voteWatch{r.view}.observe()
-
-	changes := history{r.view}.changes(processes)
-	for _, c := range changes {
-		if c.block != nil {
-			r.ahead = toInt64(c.block.Height)
-		}
-	}
-
-	j := &judge{recorder: newRecorder(r.view, changes), current: current, span: s, wasDue: wasDue}
-	j.vars = r.prepareVariables(changes)
-	earlierCommits := measurer{j.vars}.earlierCommits()
-	loadMeter{r.view}.measure(&j.sample)
-	inFlight{r.view}.countRecords()
-
-	broken := cmp.Or(invariants{r.view}.observe(), exits, lostBlocks)
-	o := cmp.Or(broken, r.observeOrders(), j.findGap(changes))
-	if o.verdict == "" {
-		o = j.replay(changes)
-	} else {
-		j.applyAll(changes)
-	}
-	j.finish()
-	measurer{j.vars}.revise(earlierCommits)
-
-	if o.verdict == "" {
-		o = wipeGuard{r.view}.review()
-	}
-	if o.verdict == "" {
-		outageGuard{r.view}.release()
-		o = r.continueStep(j)
-	}
-	if o.verdict != "" {
-		if s.EndTime == nil { // otherwise it has passed at an earlier moment, and has its measures
-			measurer{j.vars}.endStep()
-			loadMeter{r.view}.judgeGenerator(s)
-		}
-		r.conclude(paceWatch{r.view}.excuse(o), broken.verdict == "")
-	}
-}
-
-// prepareVariables takes the state of the chain from the observation, if the blocks cannot tell it.
-func (r *run) prepareVariables(changes []change) variables {
-	lacksEvents := func(c change) bool { return c.block != nil && !c.block.HasEvents }
-	hasEvents := r.ReadsBlocks && !slices.ContainsFunc(changes, lacksEvents)
-	if !hasEvents {
-		r.chain().load(&r.Observation)
-	}
-	r.chain().loadRewards(r.Staking)
-
-	return variables{view: r.view, hasEvents: hasEvents}
-}
-
-// observeOrders finds out what has become of the edit, the faults and the delegations that the test has ordered.
-func (r *run) observeOrders() outcome {
-	editWatch{r.view}.observe()
-	if o := (faultWatch{r.view}).confirm(); o.verdict != "" {
-		return o
-	}
-
-	if _, s := r.step(); s.StartTime == nil || r.isWaiting {
-		return outcome{}
-	}
-	faultWatch{r.view}.observeEffects()
-	return cmp.Or(delegator{r.view}.observe(), probeWatch{r.view}.observe())
-}
-
-// continueStep starts the current step when its faults have taken effect, or makes the final check.
-func (r *run) continueStep(j *judge) outcome {
-	current, s := r.step()
-	switch {
-	case r.isWaiting:
-		return outcome{}
-	case s.StartTime == nil:
-		r.startStep()
-		return j.begin()
-	case current.isFinal:
-		o := finalCheck{r.view}.evaluate(s)
-		if o.verdict == v1alpha1.VerdictPassed {
-			return cmp.Or(j.endOverall(), finalCheck{r.view}.findUndecided(), o)
-		}
-		return o
-	}
-	return outcome{}
-}
-
 // startStep sets the values that a step is compared with.
 func (r *run) startStep() {
 	_, s := r.step()
@@ -272,19 +165,6 @@ func (r *run) startStep() {
 			s.Won[v.Name] = 0
 		}
 	}
-}
-
-// conclude finishes the current step with an outcome. If the invariants hold, a failed test reports that.
-func (r *run) conclude(o outcome, holdsInvariants bool) {
-	o = loadMeter{r.view}.excuseNetwork(o)
-	o = loadMeter{r.view}.excuseLateLoad(o)
-	if o.verdict != v1alpha1.VerdictPassed {
-		r.status.Cause = explainer{r.view}.explain(o)
-		if holdsInvariants {
-			invariants{r.view}.hold("until the test ended, ")
-		}
-	}
-	r.finishStep(o.verdict, o.message)
 }
 
 // finishStep finishes the current step, and the test if the step is the last one or did not pass.
