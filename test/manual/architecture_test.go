@@ -13,7 +13,7 @@ import (
 
 // sourceGuides are the pages that explain the source. Their paths begin at the root of the repository.
 var sourceGuides = []string{
-	"docs/architecture.md", "node/README.md", "controllers/README.md", "internal/localnet/README.md",
+	"docs/architecture.md", "node/README.md", "controllers/README.md", "internal/localnet/README.md", "internal/nettest/README.md",
 }
 
 func TestArchitecturePaths(t *testing.T) {
