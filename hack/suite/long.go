@@ -18,11 +18,11 @@ import (
 const maxReplays = 10
 
 // replayLine matches the command that a suite or a seeded test prints for a failure.
-var replayLine = regexp.MustCompile(`(?m)^\s*(?:\S+\.go:\d+: )?replay(?: with)?: (.*\bgo test .*)$`)
+var replayLine = regexp.MustCompile(`(?m)^\s*(?:\S+\.go:\d+: )?replay: (.*\bgo test .*)$`)
 
 // outerVariables come from "make test-long" and must not reach the make of a part, or it would differ from its printed
 // command. The benchmarks, for example, keep a GOGC that they find in the environment.
-var outerVariables = []string{"MAKEFLAGS", "MAKELEVEL", "PART", "GOGC"}
+var outerVariables = []string{"MAKEFLAGS", "MAKELEVEL", "PART", "SEEDS", "GOGC"}
 
 // longPart is one make command of "make test-long".
 type longPart struct {

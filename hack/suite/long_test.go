@@ -15,8 +15,8 @@ good:
 	@echo "good has the seed $(SEED) and the part '$(PART)', and GOGC is $(origin GOGC)"
 bad:
 	@echo '    sim_test.go:69: seed 5: two blocks at one height'
-	@echo '        replay with: go test ./node/sim -seed=5'
-	@echo '        replay with: go test ./node/sim -seed=5'
+	@echo '    search.go:80: replay: POSNET_TEST_SEARCH=5-5 go test ./node/sim'
+	@echo '    search.go:80: replay: POSNET_TEST_SEARCH=5-5 go test ./node/sim'
 	@echo 'replay: posnet test --simulate --seed 3'
 	@echo "replay: RAPID_SEED=$(SEED) go test ./a"; exit 1
 `
@@ -59,7 +59,7 @@ fixed +passed +\w+ +make good SEED=1
 
 === Replay first
 make bad SEED=7
-go test ./node/sim -seed=5
+POSNET_TEST_SEARCH=5-5 go test ./node/sim
 RAPID_SEED=7 go test ./a
 $`)
 	if !errors.Is(err, errTestsFailed) || !want.MatchString(out) {
@@ -89,29 +89,6 @@ func TestSelectedLongParts(t *testing.T) {
 func TestLongRunWithoutAPartFails(t *testing.T) {
 	if err := runLong(t.Context(), t.Output(), exampleParts[2:3], "7"); err == nil {
 		t.Error("the run passed although its only part was skipped")
-	}
-}
-
-func TestSummaryFindsEachReplayOfASeed(t *testing.T) {
-	paths, err := goFiles(root)
-	check(t, err)
-
-	message := regexp.MustCompile(`\.(?:Log|Error|Fatal)f\("(.*\bgo test .*-(?:\w+-)?seed.*?)",`)
-	found := 0
-	for _, path := range paths {
-		source, err := os.ReadFile(path)
-		check(t, err)
-
-		for _, match := range message.FindAllSubmatch(source, -1) {
-			found++
-			if text := strings.ReplaceAll(string(match[1]), `\n`, "\n"); !replayLine.MatchString(text) {
-				t.Errorf("%s: begin the line with %q, or make test-long does not list it: %s", path, replayPrefix, text)
-			}
-		}
-	}
-
-	if found == 0 {
-		t.Error("no test prints a command with a seed")
 	}
 }
 
@@ -147,7 +124,10 @@ func TestLongRunHasEachTargetThatTests(t *testing.T) {
 	check(t, err)
 
 	var called []string
-	for _, p := range parts {
+	for i, p := range parts {
+		if slices.ContainsFunc(parts[:i], func(other longPart) bool { return other.name == p.name }) {
+			t.Errorf("two parts have the name %s", p.name)
+		}
 		called = append(called, strings.Fields(p.args)[0])
 
 		// A variable that the Makefile lacks would turn a short run into a long one.

@@ -1,5 +1,7 @@
 package main
 
+import "slices"
+
 // longTimeout ends a part that hangs, so that the others still run.
 const longTimeout = " TIMEOUT=1h"
 
@@ -22,27 +24,31 @@ func longGroups() []longGroup {
 
 	return []longGroup{
 		{"second-tier", secondTier},
-		{"searches", searchParts},
+		{"searches", slices.Concat(seedSearchParts(), otherSearchParts)},
 		{"conditions", conditionParts},
 		{"kind", kindParts},
 		{"tools", toolParts},
 	}
 }
 
-var searchParts = []longPart{
-	{name: "sim", args: "sim SEEDS=200" + longTimeout},
-	{name: "sim-operator", args: "search PART=sim-operator" + longTimeout},
+func seedSearchParts() (parts []longPart) {
+	for _, s := range searches {
+		p := longPart{name: s.name, args: "search PART=" + s.name + longTimeout}
+		if s.failsByChance {
+			p.args += fixedSeed
+		}
+		parts = append(parts, p)
+	}
+	return parts
+}
+
+var otherSearchParts = []longPart{
 	{name: "sim-twins", args: "sim-twins TWIN_ROUNDS=3" + longTimeout},
 	{name: "scenarios-local", args: "scenarios-local"},
-	{name: "cluster-model", args: "cluster-model SEEDS=8" + longTimeout},
-	{name: "careless-user", args: "careless-user SEEDS=12" + longTimeout},
-	{name: "random-user", args: "random-user SEEDS=18" + longTimeout},
-	{name: "random-visitor", args: "random-visitor SEEDS=6" + longTimeout},
 	{name: "crash", args: "crash ROUNDS=40" + longTimeout},
 	{name: "linear", args: "linear ROUNDS=30" + longTimeout},
 	{name: "defects", args: "defects RUNS=1 STOCK_RUNS=1" + longTimeout},
 	{name: "lab-mutants", args: "lab-mutants"},
-	{name: "lab-servers", args: "lab-servers RUNS=3" + longTimeout},
 	{name: "fuzz", args: "fuzz RUNS=10000"},
 	{name: "mutants", args: "mutants DIR=" + safetyRulesName + fixedSeed}, // its goal is a share of a sample
 }

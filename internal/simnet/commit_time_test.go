@@ -184,9 +184,8 @@ func checkCommitTimes(t *testing.T, n *network, model commitModel) {
 }
 
 func TestCommitTimeFollowsFromDistancesAndStakes(t *testing.T) {
-	for i := range suitetest.ByTier[uint64](t, 10, 100) {
-		seed := suitetest.FirstSeed(t) + i
-		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+	for _, seed := range suitetest.Seeds(t, 10, 100) {
+		suitetest.RunSeed(t, seed, func(t *testing.T) {
 			m, model := randomGeography(t, rand.New(rand.NewPCG(seed, 0)))
 			n := startWithoutJitter(t, m, seed)
 			checkCommitTimes(t, n, model)

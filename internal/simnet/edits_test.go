@@ -100,11 +100,8 @@ func TestMixedTimeouts(t *testing.T) {
 	t.Parallel()
 
 	c := edittest.Sample(t, "consensus.proposeTimeout=5m/degraded/plain")[0]
-	first := suitetest.Seed(t)
-	for seed := range suitetest.ByTier[uint64](t, 60, 300) {
-		t.Run(strconv.FormatUint(first+seed, 10), func(t *testing.T) {
-			newEditor(t, c, first+seed).editAndRevert()
-		})
+	for _, seed := range suitetest.SeedsFrom(t, suitetest.Seed(t), 60, 300) {
+		suitetest.RunSeed(t, seed, func(t *testing.T) { newEditor(t, c, seed).editAndRevert() })
 	}
 }
 

@@ -1,9 +1,7 @@
 package simnet_test
 
 import (
-	"cmp"
 	"encoding/json"
-	"flag"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -14,8 +12,6 @@ import (
 	"github.com/posnet/posnet/internal/simnet"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
-
-var randomSeeds = flag.Uint64("seeds", 0, "number of random tests of each network; 0: by tier")
 
 // Every sample network passes its default test and random ones.
 func TestSampleNetworks(t *testing.T) {
@@ -65,12 +61,14 @@ func passRandomTests(t *testing.T, network *v1alpha1.PosNetwork) {
 
 	// The seeds are fixed in both tiers. A rare one can wipe a validator whose only message has reached no peer, before
 	// the first block. It then signs again: see the comment of package rejoin.
-	for seed := range cmp.Or(*randomSeeds, suitetest.ByTier[uint64](t, 1, 10)) {
-		test := simnet.RandomTest(network, seed)
-		if verdict, message := simulate(t, network, test, seed); verdict != v1alpha1.VerdictPassed {
-			spec, _ := json.Marshal(test.Spec)
-			t.Errorf("--random --simulate --seed %d: %s: %s\n%s", seed, verdict, message, spec)
-		}
+	for _, seed := range suitetest.SeedsFrom(t, 0, 1, 10) {
+		suitetest.RunSeed(t, seed, func(t *testing.T) {
+			test := simnet.RandomTest(network, seed)
+			if verdict, message := simulate(t, network, test, seed); verdict != v1alpha1.VerdictPassed {
+				spec, _ := json.Marshal(test.Spec)
+				t.Errorf("--random --simulate --seed %d: %s: %s\n%s", seed, verdict, message, spec)
+			}
+		})
 	}
 }
 

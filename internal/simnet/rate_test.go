@@ -32,9 +32,7 @@ func TestRatesAgreeWithTheChain(t *testing.T) {
   {name: recovery, for: 1m, until: "blocks >= 2"},
   {name: slow, delay: {by: 20ms}, for: %v}]}`
 
-	first := suitetest.Seed(t)
-	for i := range uint64(suitetest.ByTier(t, 4, 100)) {
-		seed := first + i
+	for _, seed := range suitetest.SeedsFrom(t, suitetest.Seed(t), 4, 100) {
 		rng := rand.New(rand.NewPCG(seed, 0))
 		between := func(least, most int) time.Duration {
 			return time.Duration(least+rng.IntN(most-least)) * time.Millisecond
@@ -51,7 +49,7 @@ func TestRatesAgreeWithTheChain(t *testing.T) {
 			t.Fatal(err)
 		}
 
-		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) { checkRates(t, o) })
+		suitetest.RunSeed(t, seed, func(t *testing.T) { checkRates(t, o) })
 	}
 }
 

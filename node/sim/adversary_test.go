@@ -23,13 +23,15 @@ func TestEachAdversary(t *testing.T) {
 	for _, a := range adversaries {
 		t.Run(fmt.Sprintf("%T", a), func(t *testing.T) {
 			t.Parallel()
-			for seed := range uint64(*adversary) {
-				s := attackScenario(seed, 20, a)
-				s.HealTime = 5 * time.Second
-				s.addFaults(seeded(seed, 8))
-				if r := Run(s, nil); r.Err != nil {
-					t.Fatalf("seed %d: %v\n%v", seed, r.Err, s)
-				}
+			for _, seed := range suitetest.SeedsFrom(t, 0, 4, 4) {
+				suitetest.RunSeed(t, seed, func(t *testing.T) {
+					s := attackScenario(seed, 20, a)
+					s.HealTime = 5 * time.Second
+					s.addFaults(seeded(seed, 8))
+					if r := Run(s, nil); r.Err != nil {
+						t.Errorf("%v\n%v", r.Err, s)
+					}
+				})
 			}
 		})
 	}
@@ -38,11 +40,13 @@ func TestEachAdversary(t *testing.T) {
 // TestFalsePOL checks that a valid round without its prevotes unlocks no node.
 func TestFalsePOL(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(*falsePOL) {
-		s := falsePOLScenario(seed, 10)
-		if r := Run(s, nil); r.Err != nil {
-			t.Fatalf("seed %d: %v\n%v", seed, r.Err, s)
-		}
+	for _, seed := range suitetest.SeedsFrom(t, 0, 60, 60) {
+		suitetest.RunSeed(t, seed, func(t *testing.T) {
+			s := falsePOLScenario(seed, 10)
+			if r := Run(s, nil); r.Err != nil {
+				t.Errorf("%v\n%v", r.Err, s)
+			}
+		})
 	}
 }
 

@@ -1,7 +1,7 @@
 // Package sim simulates networks of nodes in one goroutine, with a virtual clock, network
 // and disks. All of it follows from a seed, which replays a run to the byte:
 //
-//	go test ./node/sim -run TestSeeds -seed=N -v
+//	POSNET_TEST_SEARCH=17-17 go test ./node/sim -run TestSeeds -v
 //
 // Some validators are adversaries. A checker checks the invariants of all that honest nodes
 // sign and commit, and after the end of all faults that the chain gets blocks. In liveness mode,
@@ -52,7 +52,7 @@
 //
 // # Liveness
 //
-// TestLiveness follows TigerBeetle's liveness mode; -first and -liveness-seeds select its seeds. After random faults
+// TestLiveness follows TigerBeetle's liveness mode. After random faults
 // it heals a core with more than two thirds of the weight. Each other validator gets a fault that never ends. Clients
 // mint, delegate and undelegate, and the authority edits stakes. In addition to the other invariants:
 //

@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"cmp"
 	"testing"
 	"time"
 
@@ -11,11 +10,12 @@ import (
 
 // TestEngineSeeds runs random networks of whole nodes.
 func TestEngineSeeds(t *testing.T) {
-	count := cmp.Or(*engines, suitetest.ByTier(t, 25, 150))
-	total := testSeeds(t, count, RandomEngineScenario)
-	if total.Records == 0 || total.Dropped == 0 || total.Resumed == 0 || total.Fetched == 0 || total.Evidence == 0 || total.PowerFailures == 0 || total.StateSyncs == 0 {
-		t.Errorf("a required event did not occur in %d seeds", count)
-	}
+	total := testSeeds(t, suitetest.Seeds(t, 25, 150), RandomEngineScenario)
+
+	requireEvents(t, map[string]int{
+		"record": total.Records, "drop": total.Dropped, "restart in a height": total.Resumed, "fetched block": total.Fetched,
+		"equivocation": total.Evidence, "power failure": total.PowerFailures, "state sync": total.StateSyncs,
+	})
 }
 
 // TestEverySync lets the power of one node fail at each single sync, starting with the creation

@@ -2,9 +2,7 @@ package sim
 
 import (
 	"bytes"
-	"cmp"
 	"context"
-	"flag"
 	"testing"
 	"time"
 
@@ -14,17 +12,12 @@ import (
 	"github.com/posnet/posnet/node/p2p"
 )
 
-var historySeeds = flag.Int("history-seeds", 0, "number of seeds that TestHistorySurvivesReplacements runs; 0: by tier")
-
 func TestHistorySurvivesReplacements(t *testing.T) {
 	suitetest.Long(t)
 
-	seeds := cmp.Or(*historySeeds, suitetest.ByTier(t, 2, 30))
-	total := testSeeds(t, seeds, replacementScenario)
+	total := testSeeds(t, suitetest.Seeds(t, 2, 30), replacementScenario)
 
-	if total.Backfilled == 0 || total.PowerFailures == 0 || total.Delegations == 0 {
-		t.Errorf("a required event did not occur in %d seeds", seeds)
-	}
+	requireEvents(t, map[string]int{"backfill": total.Backfilled, "power failure": total.PowerFailures, "delegation": total.Delegations})
 }
 
 // replacementScenario returns four pruning validators and a lying full node. Even seeds have staking.

@@ -1,11 +1,7 @@
 package sim
 
 import (
-	"cmp"
-	"fmt"
-	"io"
 	"math/rand/v2"
-	"os"
 	"slices"
 	"testing"
 	"time"
@@ -47,11 +43,7 @@ func newMiningNetwork(t *testing.T, n uint64, validators int, protocol uint32, w
 		})
 	}
 
-	var trace io.Writer
-	if *seed >= 0 && testing.Verbose() {
-		trace = os.Stdout
-	}
-	network, err := NewNetwork(n, g, nodes, trace)
+	network, err := NewNetwork(n, g, nodes, traceOutput())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -124,19 +116,11 @@ func (m *miningNetwork) checkRest() {
 	}
 }
 
-func forMiningSeeds(t *testing.T, count int, run func(t *testing.T, seed uint64, rng *rand.Rand)) {
+func forMiningSeeds(t *testing.T, count uint64, run func(t *testing.T, seed uint64, rng *rand.Rand)) {
 	t.Parallel()
 
-	first := firstSeedOf(t)
-	count = cmp.Or(*seeds, suitetest.ByTier(t, count, 4*count))
-	if *seed >= 0 {
-		first, count = uint64(*seed), 1
-	}
-
-	for n := first; n < first+uint64(count); n++ {
-		if !t.Run(fmt.Sprint(n), func(t *testing.T) { run(t, n, seeded(n, 11)) }) {
-			t.Logf("replay with: go test ./node/sim -run %s -seed=%d -v", t.Name(), n)
-		}
+	for _, seed := range suitetest.Seeds(t, count, 4*count) {
+		suitetest.RunSeed(t, seed, func(t *testing.T) { run(t, seed, seeded(seed, 11)) })
 	}
 }
 

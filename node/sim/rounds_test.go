@@ -1,9 +1,7 @@
 package sim
 
 import (
-	"cmp"
 	"context"
-	"flag"
 	"fmt"
 	"maps"
 	"math/rand/v2"
@@ -17,28 +15,24 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-var roundsSeeds = flag.Int("rounds-seeds", 0, "number of seeds that TestRoundsAgreeWithTheWorld runs; 0: by tier")
-
 // seedsForAllReasons is enough seeds for the rarest reason, whichever seed is the first.
 const seedsForAllReasons = 300
 
 // TestRoundsAgreeWithTheWorld compares what each honest node reports of its rounds with what has really reached it.
 func TestRoundsAgreeWithTheWorld(t *testing.T) {
-	count := cmp.Or(*roundsSeeds, suitetest.ByTier(t, 15, seedsForAllReasons))
+	seeds := suitetest.Seeds(t, 15, seedsForAllReasons)
 	seen := &tally{counts: map[string]int{}}
 
-	testSeeds(t, count, func(seed, heights uint64) *Scenario { return watchRounds(roundsScenario(seed, heights), seen) })
+	testSeeds(t, seeds, func(seed, heights uint64) *Scenario { return watchRounds(roundsScenario(seed, heights), seen) })
 	t.Log(seen)
 
 	required := []string{"vote", "unverified vote", "relayed vote", "guest", "fetched", "forgotten", "notConnected", "noProposal"}
-	if count >= seedsForAllReasons {
+	if len(seeds) >= seedsForAllReasons {
 		required = append(required, "passed", "lateProposal", "unchecked", "invalidBlock", "twoProposals", "locked", "tooFewVotes",
 			"splitVotes", "lateVotes", "missed", "abandoned", "two votes", "unrecorded", "resumed")
 	}
 	for _, event := range required {
-		if seen.counts[event] == 0 {
-			t.Errorf("%q did not occur in %d seeds", event, count)
-		}
+		requireEvents(t, map[string]int{event: seen.counts[event]})
 	}
 }
 

@@ -18,76 +18,84 @@ import (
 )
 
 var (
-	seeds      = flag.Int("seeds", 0, "number of seeds that TestSeeds runs; 0: by tier")
-	engines    = flag.Int("engine-seeds", 0, "number of seeds that TestEngineSeeds runs; 0: by tier")
-	firstSeed  = flag.Uint64("first", 0, "first seed; 0: that of the suite")
 	heights    = flag.Uint64("heights", DefaultHeights, "heights that every honest node has to commit")
-	adversary  = flag.Int("each", 4, "number of seeds that TestEachAdversary runs of each")
-	falsePOL   = flag.Int("false-pol", 60, "number of seeds that TestFalsePOL runs")
 	twinRounds = flag.Int("twin-rounds", 2, "number of rounds in the scenarios of TestTwins")
-	longTwins  = flag.Int("long-twins", 0, "number of scenarios that TestLongTwins runs; 0: by tier")
-	seed       = flag.Int64("seed", -1, "run only this seed; -v prints its trace")
 )
 
 // replayEvery is N: one of N seeds runs twice, to compare the traces.
 const replayEvery = 10
 
 func TestSeeds(t *testing.T) {
-	count := cmp.Or(*seeds, suitetest.ByTier(t, 250, 1000))
-	total := testSeeds(t, count, RandomScenario)
-	if total.LateRounds == 0 || total.Reproposed == 0 || total.Resumed == 0 || total.Fetched == 0 || total.Evidence == 0 {
-		t.Errorf("a required event did not occur in %d seeds", count)
-	}
+	seeds := suitetest.Seeds(t, 250, 1000)
+	total := testSeeds(t, seeds, RandomScenario)
+
+	requireEvents(t, map[string]int{
+		"late round": total.LateRounds, "repeated proposal": total.Reproposed, "restart in a height": total.Resumed,
+		"fetched block": total.Fetched, "equivocation": total.Evidence,
+	})
 
 	// About one seed in 250 unlocks a node, so other seeds may have none by chance.
-	if isFirstTier := *seeds == 0 && firstSeedOf(t) == 0; isFirstTier && total.Unlocked == 0 {
-		t.Errorf("no node was unlocked in %d seeds", count)
+	if seeds[0] == 0 {
+		requireEvents(t, map[string]int{"unlock": total.Unlocked})
 	}
 }
 
-func firstSeedOf(t *testing.T) uint64 {
-	return cmp.Or(*firstSeed, suitetest.FirstSeed(t))
+// requireEvents checks that the seeds of a tier have reached each event. Those of a search can be too few.
+func requireEvents(t *testing.T, counts map[string]int) {
+	t.Helper()
+
+	for event, count := range counts {
+		if count == 0 && !suitetest.IsSearch() {
+			t.Errorf("no seed has the event %q", event)
+		}
+	}
 }
 
-// testSeeds runs the scenarios of seeds, or of the one seed that is set.
-func testSeeds(t *testing.T, seeds int, scenario func(seed, heights uint64) *Scenario) Counts {
-	if *seed >= 0 {
-		runSeed(t, scenario(uint64(*seed), *heights))
-		t.Skip("-seed selects one seed")
-	}
+// testSeeds runs the scenarios of seeds on all cores until one fails.
+func testSeeds(t *testing.T, seeds []uint64, scenario func(seed, heights uint64) *Scenario) (total Counts) {
+	var mu sync.Mutex
+	runParallel(len(seeds), func(i int) bool {
+		suitetest.RunSeed(t, seeds[i], func(t *testing.T) {
+			counts := testSeed(t, seeds[i], scenario)
 
-	first := firstSeedOf(t)
-	total := runSeeds(t, seeds, func(n uint64) Counts {
-		n += first
-		var traces [2]hash.Hash
-		if n%replayEvery == 0 {
-			traces = [2]hash.Hash{sha256.New(), sha256.New()}
-			Run(scenario(n, *heights), traces[1])
-		}
-		r := Run(scenario(n, *heights), traces[0])
-		if r.Err != nil {
-			t.Errorf("seed %d: %v\nreplay with: go test ./node/sim -run %s -seed=%d -heights=%d -v", n, r.Err, t.Name(), n, *heights)
-		}
-		if traces[0] != nil && !bytes.Equal(traces[0].Sum(nil), traces[1].Sum(nil)) {
-			t.Errorf("seed %d: two runs have different traces", n)
-		}
-		return r.Counts
+			mu.Lock()
+			defer mu.Unlock()
+			total.Add(counts)
+		})
+		return !t.Failed()
 	})
+
 	t.Logf("%+v", total)
 	return total
 }
 
-// runSeeds runs seeds on all cores until one fails.
-func runSeeds(t *testing.T, seeds int, run func(seed uint64) Counts) (total Counts) {
-	var mu sync.Mutex
-	runParallel(seeds, func(n int) bool {
-		counts := run(uint64(n))
-		mu.Lock()
-		defer mu.Unlock()
-		total.Add(counts)
-		return !t.Failed()
-	})
-	return total
+func testSeed(t *testing.T, seed uint64, scenario func(seed, heights uint64) *Scenario) Counts {
+	trace := traceOutput()
+
+	var hashes [2]hash.Hash
+	runsTwice := seed%replayEvery == 0
+	if runsTwice {
+		hashes = [2]hash.Hash{sha256.New(), sha256.New()}
+		Run(scenario(seed, *heights), hashes[0])
+		trace = io.MultiWriter(hashes[1], cmp.Or(trace, io.Discard))
+	}
+
+	r := Run(scenario(seed, *heights), trace)
+	if r.Err != nil {
+		t.Error(r.Err)
+	}
+	if runsTwice && !bytes.Equal(hashes[0].Sum(nil), hashes[1].Sum(nil)) {
+		t.Error("two runs have different traces")
+	}
+	return r.Counts
+}
+
+// traceOutput returns the writer for the trace of a replayed seed. Otherwise it returns nil, which turns the trace off.
+func traceOutput() io.Writer {
+	if suitetest.IsReplay() && testing.Verbose() {
+		return os.Stdout
+	}
+	return nil
 }
 
 // runParallel calls do for the numbers below n on all cores, until it returns false.
@@ -105,18 +113,6 @@ func runParallel(n int, do func(int) bool) {
 		})
 	}
 	workers.Wait()
-}
-
-func runSeed(t *testing.T, s *Scenario) {
-	var out io.Writer
-	if testing.Verbose() {
-		out = os.Stdout
-	}
-	r := Run(s, out)
-	t.Logf("%v, %+v", r.Duration, r.Counts)
-	if r.Err != nil {
-		t.Error(r.Err)
-	}
 }
 
 // TestIdleNetwork checks that nodes sign nothing while no node has a candidate.

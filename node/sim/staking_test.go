@@ -1,8 +1,6 @@
 package sim
 
 import (
-	"cmp"
-	"flag"
 	"math/rand/v2"
 	"strings"
 	"testing"
@@ -14,22 +12,15 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-var stakingSeeds = flag.Int("staking-seeds", 0, "number of seeds that TestStakingSeeds runs; 0: by tier")
-
 // TestStakingSeeds runs random networks of whole nodes with staking.
 func TestStakingSeeds(t *testing.T) {
-	seeds := cmp.Or(*stakingSeeds, suitetest.ByTier(t, 12, 60))
-	total := testSeeds(t, seeds, randomStakingScenario)
+	total := testSeeds(t, suitetest.Seeds(t, 12, 60), randomStakingScenario)
 
-	for event, count := range map[string]int{
+	requireEvents(t, map[string]int{
 		"delegation": total.Delegations, "payout": total.Payouts, "ban": total.Banned, "unjail": total.Unjailed,
 		"lost disk": total.LostDisks, "restart in a height": total.Resumed, "state sync": total.StateSyncs,
 		"crash": total.Crashes, "equivocation": total.Evidence,
-	} {
-		if count == 0 {
-			t.Errorf("no %s occurred in %d seeds", event, seeds)
-		}
-	}
+	})
 }
 
 // Only a full node receives conflicting votes. If it cannot pass them on, the checker must notice.

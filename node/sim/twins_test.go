@@ -1,7 +1,6 @@
 package sim
 
 import (
-	"cmp"
 	"math/rand/v2"
 	"sync/atomic"
 	"testing"
@@ -35,12 +34,13 @@ func TestTwins(t *testing.T) {
 
 // TestLongTwins runs some of the million scenarios of four rounds.
 func TestLongTwins(t *testing.T) {
-	first := suitetest.FirstSeed(t)
-	for n := range uint64(cmp.Or(*longTwins, suitetest.ByTier(t, 50, 500))) {
-		c := randomTwins(seeded(first+n, 4), 4)
-		if r, _ := c.Run(nil); r.Err != nil {
-			t.Fatalf("%v: %v", c, r.Err)
-		}
+	for _, seed := range suitetest.Seeds(t, 50, 500) {
+		suitetest.RunSeed(t, seed, func(t *testing.T) {
+			c := randomTwins(seeded(seed, 4), 4)
+			if r, _ := c.Run(nil); r.Err != nil {
+				t.Errorf("%v: %v", c, r.Err)
+			}
+		})
 	}
 }
 

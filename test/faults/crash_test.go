@@ -14,16 +14,12 @@ import (
 var (
 	rounds      = flag.Int("rounds", 0, "number of faults that TestCrashes injects; 0: each once")
 	faultFilter = flag.String("fault", "", "TestCrashes injects only faults whose name contains this text")
-	seed        = flag.Uint64("seed", 0, "seed of TestCrashes (0: that of the suite), and first seed of TestRandomUser (0: 1)")
 )
 
 // TestCrashes injects faults into a network under load. It injects each fault once before it
 // repeats any. The seed determines the faults and nodes, but not the timing.
 func TestCrashes(t *testing.T) {
-	if *seed == 0 {
-		*seed = suitetest.Seed(t)
-	}
-	random := rand.New(rand.NewPCG(*seed, 0))
+	random := rand.New(rand.NewPCG(suitetest.Seed(t), 0))
 	faults, count := allFaults(), *rounds
 	faults = slices.DeleteFunc(faults, func(b fault) bool { return !strings.Contains(b.name, *faultFilter) })
 	if len(faults) == 0 {
@@ -32,11 +28,7 @@ func TestCrashes(t *testing.T) {
 	if count == 0 {
 		count = len(faults)
 	}
-	t.Cleanup(func() {
-		if t.Failed() {
-			t.Logf("replay: go test ./test/faults -run TestCrashes -v -rounds %d -seed %d -fault %q", count, *seed, *faultFilter)
-		}
-	})
+
 	a := startTestbed(t, random)
 	start := time.Now()
 	for i := range count {

@@ -1,9 +1,7 @@
 package faults_test
 
 import (
-	"cmp"
 	"flag"
-	"fmt"
 	"math/rand/v2"
 	"os"
 	"os/exec"
@@ -24,7 +22,6 @@ import (
 )
 
 var (
-	userSeeds = flag.Uint64("seeds", 0, "number of seeds of TestRandomUser; 0: as many as fit in about three minutes")
 	users     = flag.Int("users", 3, "number of seeds that run at a time")
 	program   = flag.String("posnet", "", "absolute path of the program for TestRandomUser; empty: that of this tree")
 	waitLimit = flag.Duration("wait", await.Timeout, "time that TestRandomUser waits for what must happen")
@@ -32,8 +29,10 @@ var (
 
 const (
 	actionsPerSeed = 24
-	// lastSeedStart leaves the last seeds a minute.
+	// Without a search, as many seeds run as fit in about three minutes. lastSeedStart leaves the last ones a minute,
+	// and tierSeeds is more than any host starts until then.
 	lastSeedStart = 2 * time.Minute
+	tierSeeds     = 1000
 )
 
 // TestRandomUser does what the manual offers, in random order. A seed determines the manifest and the choices, but
@@ -61,17 +60,20 @@ func TestRandomUser(t *testing.T) {
 
 	installReleasedNode(t, installProgram(t))
 
-	first := cmp.Or(*seed, 1) // the timing varies each run; make random-user draws new seeds
+	seeds := suitetest.SeedsFrom(t, 1, tierSeeds, tierSeeds) // the timing varies each run, so a fixed seed finds new cases
 
 	start := time.Now()
-	isDue := func(n uint64) bool { return n < *userSeeds || *userSeeds == 0 && time.Since(start) < lastSeedStart }
+	isDue := func(n uint64) bool {
+		hasTime := suitetest.IsSearch() || time.Since(start) < lastSeedStart
+		return n < uint64(len(seeds)) && hasTime
+	}
 
 	var started atomic.Uint64
 	var wg sync.WaitGroup
 	for range *users {
 		wg.Go(func() {
 			for n := started.Add(1) - 1; isDue(n); n = started.Add(1) - 1 {
-				t.Run(fmt.Sprint(first+n), func(t *testing.T) { playSeed(t, first+n) })
+				suitetest.RunSeed(t, seeds[n], func(t *testing.T) { playSeed(t, seeds[n]) })
 			}
 		})
 	}
@@ -144,7 +146,7 @@ func newUser(t *testing.T, seed uint64) *user {
 	t.Cleanup(func() {
 		os.WriteFile(filepath.Join(sh.dir, "actions.sh"), []byte(strings.Join(sh.script, "\n")), 0o600) // for -artifacts
 		if t.Failed() {
-			u.logFailure(seed)
+			u.logFailure()
 		}
 
 		u.reader.close()
@@ -187,7 +189,7 @@ func (u *user) checkChain() {
 	u.checkExits()
 }
 
-func (u *user) logFailure(seed uint64) {
+func (u *user) logFailure() {
 	v, _ := u.reader.read(u.model.frozen) // a fork is reported already
 	for _, name := range v.names() {
 		n := v.nodes[name]
@@ -199,7 +201,6 @@ func (u *user) logFailure(seed uint64) {
 	}
 
 	u.t.Logf("the actions, for sh in an empty directory:\n%s\nposnet down", strings.Join(u.shell.script, "\n"))
-	u.t.Logf("replay: go test ./test/faults -run TestRandomUser -artifacts -seeds 1 -seed %d", seed)
 }
 
 // installProgram puts posnet in a directory of the PATH, and returns that.

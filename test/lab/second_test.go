@@ -2,7 +2,6 @@ package lab_test
 
 import (
 	"encoding/json"
-	"flag"
 	"fmt"
 	"maps"
 	"os"
@@ -19,8 +18,6 @@ import (
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/posnettest"
 )
-
-var runs = flag.Int("runs", 1, "number of seeds with which each server of the second lab is checked")
 
 const secondSolution = "solution2.py"
 
@@ -71,7 +68,7 @@ func writeServer(t *testing.T, dir, base string, p patch) {
 }
 
 // checkServers uses the default timeout, because that is what marks are made with.
-func checkServers(t *testing.T, base string, p patch, seed int) (secondResult, string) {
+func checkServers(t *testing.T, base string, p patch, seed uint64) (secondResult, string) {
 	t.Helper()
 	checking <- struct{}{}
 	defer func() { <-checking }()
@@ -86,16 +83,19 @@ func checkServers(t *testing.T, base string, p patch, seed int) (secondResult, s
 	return r, out
 }
 
-// forEachSeed returns when all subtests have ended.
-func forEachSeed(t *testing.T, test func(t *testing.T, seed int)) {
+// forEachSeed returns the number of seeds when all their subtests have ended.
+func forEachSeed(t *testing.T, test func(t *testing.T, seed uint64)) int {
+	seeds := suitetest.SeedsFrom(t, 1, 1, 1)
+
 	t.Run("seed", func(t *testing.T) {
-		for seed := 1; seed <= *runs; seed++ {
-			t.Run(fmt.Sprint(seed), func(t *testing.T) {
+		for _, seed := range seeds {
+			suitetest.RunSeed(t, seed, func(t *testing.T) {
 				t.Parallel()
 				test(t, seed)
 			})
 		}
 	})
+	return len(seeds)
 }
 
 func TestRightServers(t *testing.T) {
@@ -106,7 +106,7 @@ func TestRightServers(t *testing.T) {
 		t.Run(base, func(t *testing.T) {
 			t.Parallel()
 
-			forEachSeed(t, func(t *testing.T, seed int) {
+			forEachSeed(t, func(t *testing.T, seed uint64) {
 				if r, out := checkServers(t, base, nil, seed); len(r.with(testreport.Met)) != 7 || len(r.Notes) > 0 {
 					t.Errorf("not all requirements are met:\n%s", out)
 				}
@@ -132,7 +132,7 @@ func TestWrongServers(t *testing.T) {
 
 			var mu sync.Mutex
 			runsByMark := map[string]int{} // of the runs that have found the mistake
-			forEachSeed(t, func(t *testing.T, seed int) {
+			runs := forEachSeed(t, func(t *testing.T, seed uint64) {
 				r, out := checkServers(t, m.Base, m.Patch, seed)
 
 				switch findings := r.findings(); {
@@ -148,8 +148,8 @@ func TestWrongServers(t *testing.T) {
 			})
 
 			most := slices.Max(append(slices.Collect(maps.Values(runsByMark)), 0))
-			if others := *runs - most; others > *runs/20 {
-				t.Errorf("%d of %d runs have missed the mistake, or have another mark: %v", others, *runs, runsByMark)
+			if others := runs - most; others > runs/20 {
+				t.Errorf("%d of %d runs have missed the mistake, or have another mark: %v", others, runs, runsByMark)
 			}
 		})
 	}

@@ -19,10 +19,7 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-var (
-	rounds = flag.Int("rounds", 4, "number of faults")
-	seed   = flag.Uint64("seed", 0, "seed of the faults, nodes and reads; 0: that of the suite")
-)
+var rounds = flag.Int("rounds", 4, "number of faults")
 
 // recoveryTimeout is how long a network may take to start, or to recover from a fault, on a busy
 // machine.
@@ -85,15 +82,7 @@ func startNetwork(t *testing.T, random *rand.Rand) *network {
 // must be linearizable over the whole network, and those without at each node. Each response must
 // match the state of the chain at its height.
 func TestLinearizable(t *testing.T) {
-	if *seed == 0 {
-		*seed = suitetest.Seed(t)
-	}
-	t.Cleanup(func() {
-		if t.Failed() {
-			t.Logf("replay: go test ./test/linearizability -run TestLinearizable -v -rounds %d -seed %d", *rounds, *seed)
-		}
-	})
-	n := startNetwork(t, rand.New(rand.NewPCG(*seed, 0)))
+	n := startNetwork(t, rand.New(rand.NewPCG(suitetest.Seed(t), 0)))
 	h := n.clients.history
 	n.checkStaleReadDetected()
 	ctx, cancel := context.WithCancel(t.Context())

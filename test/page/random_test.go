@@ -19,7 +19,6 @@ import (
 )
 
 var (
-	visitorSeeds  = flag.Uint64("seeds", 1, "number of seeds of TestRandomVisitor")
 	visitorRounds = flag.Int("rounds", 1, "how often TestRandomVisitor performs each of its actions, for each seed")
 	visitorWait   = flag.Duration("wait", await.Timeout, "time that TestRandomVisitor waits for what must happen")
 )
@@ -48,9 +47,8 @@ spec:
 func TestRandomVisitor(t *testing.T) {
 	t.Parallel()
 
-	first := suitetest.Seed(t)
-	for seed := first; seed < first+*visitorSeeds; seed++ {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) { newVisitor(t, seed).play(seed) })
+	for _, seed := range suitetest.SeedsFrom(t, suitetest.Seed(t), 1, 1) {
+		suitetest.RunSeed(t, seed, func(t *testing.T) { newVisitor(t, seed).play(seed) })
 	}
 }
 
@@ -133,7 +131,6 @@ func newVisitor(t *testing.T, seed uint64) *visitor {
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Logf("the actions of seed %d:\n%s", seed, strings.Join(v.steps, "\n"))
-			t.Logf("replay: %s=%d go test ./test/page -run TestRandomVisitor -rounds %d", suitetest.SeedVariable, seed, *visitorRounds)
 		}
 	})
 	return v

@@ -1,7 +1,6 @@
 package apiserver
 
 import (
-	"cmp"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -21,13 +20,10 @@ import (
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/testkits/await"
 	testkube "github.com/posnet/posnet/internal/testkits/kubetest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
-var (
-	firstSeed    = flag.Uint64("seed", 0, "first seed of TestCarelessUser")
-	seedCount    = flag.Uint64("seeds", 0, "number of its seeds")
-	carelessWait = flag.Duration("wait", await.Timeout, "time that TestCarelessUser waits for what must happen")
-)
+var carelessWait = flag.Duration("wait", await.Timeout, "time that TestCarelessUser waits for what must happen")
 
 const (
 	actionsPerSeed = 10
@@ -50,9 +46,8 @@ const (
 // Advice of a new kind needs a remedy in careless_repair_test.go.
 func TestCarelessUser(t *testing.T) {
 	t.Parallel()
-	first := cmp.Or(*firstSeed, 1)
-	for seed := first; seed < first+cmp.Or(*seedCount, 4); seed++ {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+	for _, seed := range suitetest.SeedsFrom(t, 1, 4, 4) {
+		suitetest.RunSeed(t, seed, func(t *testing.T) {
 			t.Parallel()
 			newCarelessUser(t, seed).play(seed)
 		})
@@ -135,7 +130,6 @@ func newCarelessUser(t *testing.T, seed uint64) *carelessUser {
 	t.Cleanup(func() {
 		if t.Failed() {
 			t.Logf("the actions of seed %d:\n%s", seed, strings.Join(u.history, "\n"))
-			t.Logf("replay: POSNET_TEST_FULL=1 go test ./controllers/test/apiserver -run TestCarelessUser -seeds 1 -seed %d", seed)
 		}
 	})
 

@@ -3,7 +3,6 @@ package shrink
 import (
 	"cmp"
 	"encoding/json"
-	"flag"
 	"fmt"
 	"math/rand/v2"
 	"regexp"
@@ -25,19 +24,14 @@ import (
 	"github.com/posnet/posnet/node/sim"
 )
 
-var seeds = flag.Uint64("seeds", 0, "number of random tests that one change breaks; 0: a few, in the second tier")
-
 // One change makes a passing random test fail. The explanation must name it. It may name something else only if the
 // failure takes that, too: this test then reads the text as a user would, makes that change, and uses other seeds.
 func TestExplanationNamesTheChange(t *testing.T) {
-	if *seeds == 0 {
-		suitetest.FullOnly(t, "experiments with random tests")
-	}
+	suitetest.FullOnly(t, "experiments with random tests")
 
 	// The seeds are fixed, because luck can be made rare, but not impossible.
-	for seed := range cmp.Or(*seeds, 4) {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
-			t.Logf("replay: go test ./internal/cli/shrink -run '%s$' -seeds %d", t.Name(), seed+1)
+	for _, seed := range suitetest.SeedsFrom(t, 0, 4, 4) {
+		suitetest.RunSeed(t, seed, func(t *testing.T) {
 			passing, broken, want := breakRandomTest(t, seed)
 			failedStep := testreport.FirstViolation(&broken.Test.Status).Step
 			want = strings.TrimSuffix(want, fmt.Sprintf(" in step %q", failedStep))

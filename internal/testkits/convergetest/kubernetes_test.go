@@ -16,11 +16,7 @@ import (
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
-var (
-	firstSeed = flag.Uint64("seed", 0, "first seed of TestModelAgreesWithKubernetes")
-	seedCount = flag.Uint64("seeds", 4, "number of seeds of TestModelAgreesWithKubernetes")
-	waitLimit = flag.Duration("wait", await.Timeout, "time after which a difference from Kubernetes is final")
-)
+var waitLimit = flag.Duration("wait", await.Timeout, "time after which a difference from Kubernetes is final")
 
 const (
 	comparedMembers = 3
@@ -34,8 +30,8 @@ func TestMain(m *testing.M) { os.Exit(kubetest.Main(m)) }
 func TestModelAgreesWithKubernetes(t *testing.T) {
 	suitetest.FullOnly(t, "Kubernetes' controllers")
 
-	for seed := *firstSeed; seed < *firstSeed+*seedCount; seed++ {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+	for _, seed := range suitetest.SeedsFrom(t, 0, 4, 4) {
+		suitetest.RunSeed(t, seed, func(t *testing.T) {
 			t.Parallel()
 			c := newComparison(t, seed)
 
@@ -69,7 +65,7 @@ func newComparison(t *testing.T, seed uint64) *comparison {
 	c := &comparison{t: t, rng: rand.New(rand.NewPCG(seed, 0)), real: newRealCluster(t)}
 	t.Cleanup(func() {
 		if t.Failed() {
-			t.Logf("%s\nreplay: POSNET_TEST_FULL=1 go test ./internal/testkits/convergetest -seed %d -seeds 1", strings.Join(c.trace, "\n"), seed)
+			t.Log(strings.Join(c.trace, "\n"))
 		}
 	})
 

@@ -1,7 +1,6 @@
 package scenarios_test
 
 import (
-	"cmp"
 	"flag"
 	"os"
 	"path/filepath"
@@ -20,10 +19,7 @@ import (
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
-var (
-	processes = flag.Bool("processes", false, "also run the scenarios with processes")
-	seeds     = flag.Uint64("seeds", 0, "number of message schedules in the simulator; 0: by the tier")
-)
+var processes = flag.Bool("processes", false, "also run the scenarios with processes")
 
 func TestMain(m *testing.M) {
 	validator.Main("test")
@@ -63,23 +59,28 @@ var pollIntervals = []time.Duration{0, 50 * time.Millisecond, 500 * time.Millise
 // The first tier has one seed, with the random interval.
 func TestSimulator(t *testing.T) {
 	forEach(t, func(t *testing.T, s scenarios.Scenario, n *v1alpha1.PosNetwork, test *v1alpha1.PosTest) {
-		for seed := range cmp.Or(*seeds, suitetest.ByTier[uint64](t, 1, 2)) {
-			for _, interval := range suitetest.ByTier(t, pollIntervals[:1], pollIntervals) {
-				o := simnet.Options{Network: n, Test: test.DeepCopy(), Seed: seed, PollInterval: interval}
-				if err := simnet.Run(t.Context(), o); err != nil {
-					t.Fatal(err)
+		for _, seed := range suitetest.SeedsFrom(t, 0, 1, 2) {
+			suitetest.RunSeed(t, seed, func(t *testing.T) {
+				for _, interval := range suitetest.ByTier(t, pollIntervals[:1], pollIntervals) {
+					simulate(t, s, simnet.Options{Network: n, Test: test.DeepCopy(), Seed: seed, PollInterval: interval})
 				}
-				if err := s.Check(&o.Test.Status); err != nil {
-					t.Errorf("seed %d, poll interval %v: %v", seed, interval, err)
-					continue
-				}
-
-				if took := o.Test.Status.CompletionTime.Sub(o.Test.Status.StartTime.Time); took > s.Timeout() {
-					t.Errorf("seed %d, poll interval %v: the verdict came after %v, want at most %v", seed, interval, took, s.Timeout())
-				}
-			}
+			})
 		}
 	})
+}
+
+func simulate(t *testing.T, s scenarios.Scenario, o simnet.Options) {
+	if err := simnet.Run(t.Context(), o); err != nil {
+		t.Fatal(err)
+	}
+	if err := s.Check(&o.Test.Status); err != nil {
+		t.Errorf("poll interval %v: %v", o.PollInterval, err)
+		return
+	}
+
+	if took := o.Test.Status.CompletionTime.Sub(o.Test.Status.StartTime.Time); took > s.Timeout() {
+		t.Errorf("poll interval %v: the verdict came after %v, want at most %v", o.PollInterval, took, s.Timeout())
+	}
 }
 
 func TestProcesses(t *testing.T) {

@@ -1,11 +1,8 @@
 package suitetest
 
 import (
-	"flag"
 	"fmt"
 	"os"
-	"regexp"
-	"runtime/debug"
 	"strconv"
 	"strings"
 	"testing"
@@ -18,6 +15,13 @@ const SearchVariable = "POSNET_TEST_SEARCH"
 // IsSearch reports whether a search has chosen the seeds. They can be too few to reach each case of a test.
 func IsSearch() bool {
 	return os.Getenv(SearchVariable) != ""
+}
+
+// IsReplay reports whether a search has only one seed, whose trace is then worth printing.
+func IsReplay() bool {
+	first, last, _ := strings.Cut(os.Getenv(SearchVariable), "-")
+
+	return IsSearch() && first == last
 }
 
 // Seeds returns the seeds of a random test: quick ones in the first tier and full ones in the second, from FirstSeed on.
@@ -68,42 +72,10 @@ func RunSeed(t *testing.T, seed uint64, test func(t *testing.T)) {
 	t.Run(strconv.FormatUint(seed, 10), func(t *testing.T) {
 		t.Cleanup(func() {
 			if t.Failed() {
-				t.Log("replay: " + replayCommand(t.Name(), seed))
+				t.Log(replayLine(t.Name(), fmt.Sprintf("%s=%d-%[2]d", SearchVariable, seed)))
 			}
 		})
 
 		test(t)
 	})
-}
-
-// replayCommand keeps the tier and the package's own flags, because both can change what a seed does.
-func replayCommand(name string, seed uint64) string {
-	var words []string
-	if isFull() {
-		words = append(words, FullVariable+"=1")
-	}
-
-	pattern := "^" + strings.ReplaceAll(regexp.QuoteMeta(name), "/", "$/^") + "$"
-	words = append(words, fmt.Sprintf("%s=%d-%[2]d", SearchVariable, seed), "go test -count=1 -v", testedDir(), "-run", shellQuote(pattern))
-
-	flag.Visit(func(f *flag.Flag) {
-		if !strings.HasPrefix(f.Name, "test.") {
-			words = append(words, "-"+f.Name+"="+shellQuote(f.Value.String()))
-		}
-	})
-	return strings.Join(words, " ")
-}
-
-// testedDir returns the directory of the running package, relative to the top of the repository.
-func testedDir() string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return "."
-	}
-
-	return "." + strings.TrimPrefix(strings.TrimSuffix(info.Path, ".test"), module)
-}
-
-func shellQuote(word string) string {
-	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }

@@ -37,8 +37,7 @@ func Seed(t testing.TB) uint64 {
 
 	t.Cleanup(func() {
 		if t.Failed() {
-			t.Logf("replay in the directory of the package: %s=%s %s=%d go test -run '^%s$'",
-				FullVariable, os.Getenv(FullVariable), SeedVariable, seed, t.Name())
+			t.Log(replayLine(t.Name(), SeedVariable+"="+text))
 		}
 	})
 	return seed

@@ -25,10 +25,8 @@ const (
 // At any moment, the index equals a scan of the blocks that it claims to cover. A chain that grows while the
 // index does nothing is also what a release without an index leaves behind.
 func TestIndexEqualsScan(t *testing.T) {
-	first := suitetest.Seed(t)
-	for i := range suitetest.ByTier[uint64](t, 12, 40) {
-		seed := first + i
-		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
+	for _, seed := range suitetest.SeedsFrom(t, suitetest.Seed(t), 12, 40) {
+		suitetest.RunSeed(t, seed, func(t *testing.T) {
 			random := rand.New(rand.NewPCG(seed, 0))
 			disk := store.NewMemoryDisk()
 			f := &fixture{t: t, db: disk.Open().Store}

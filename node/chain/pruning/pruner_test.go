@@ -1,7 +1,6 @@
 package pruning
 
 import (
-	"fmt"
 	"math"
 	"math/rand/v2"
 	"slices"
@@ -100,9 +99,8 @@ func TestArchiveKeepsEverything(t *testing.T) {
 
 // Stakes jump between a few values, so that sets and participants return while they are being collected.
 func TestRandomChanges(t *testing.T) {
-	first := suitetest.FirstSeed(t)
-	for seed := first; seed < first+suitetest.ByTier[uint64](t, 3, 30); seed++ {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) { testRandomChanges(t, rand.New(rand.NewPCG(seed, 0))) })
+	for _, seed := range suitetest.Seeds(t, 3, 30) {
+		suitetest.RunSeed(t, seed, func(t *testing.T) { testRandomChanges(t, rand.New(rand.NewPCG(seed, 0))) })
 	}
 }
 

@@ -26,11 +26,12 @@ const (
 )
 
 func TestInvariantsWithRandomSigners(t *testing.T) {
-	first := suitetest.FirstSeed(t)
-	for seed := first; seed < first+suitetest.ByTier[uint64](t, 15, 300); seed++ {
-		for invariant, height := range simulate(t, 3, seed) {
-			t.Errorf("seed %d, height %d: it is false that %s", seed, height, invariant)
-		}
+	for _, seed := range suitetest.Seeds(t, 15, 300) {
+		suitetest.RunSeed(t, seed, func(t *testing.T) {
+			for invariant, height := range simulate(t, 3, seed) {
+				t.Errorf("height %d: it is false that %s", height, invariant)
+			}
+		})
 	}
 }
 

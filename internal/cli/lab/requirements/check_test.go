@@ -2,7 +2,6 @@ package requirements
 
 import (
 	"context"
-	"flag"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,8 +13,6 @@ import (
 	"github.com/posnet/posnet/internal/cli/testreport"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
-
-var seeds = flag.Uint64("seeds", 1, "number of seeds for each variant")
 
 // recommendedSpan is that of docs/lab.md.
 const recommendedSpan = 10 * time.Second
@@ -65,14 +62,20 @@ func TestVariants(t *testing.T) {
 
 		for _, span := range spans {
 			for _, interval := range intervals {
-				for seed := range *seeds {
-					t.Run(fmt.Sprintf("%s/span=%v,interval=%v,seed=%d", v.name, span, interval, seed+1), func(t *testing.T) {
-						t.Parallel()
-						synctest.Test(t, func(t *testing.T) { v.test(t, span, interval, seed+1) })
-					})
-				}
+				t.Run(fmt.Sprintf("%s/span=%v,interval=%v", v.name, span, interval), func(t *testing.T) {
+					t.Parallel()
+					v.testSeeds(t, span, interval)
+				})
 			}
 		}
+	}
+}
+
+func (v variant) testSeeds(t *testing.T, span, interval time.Duration) {
+	for _, seed := range suitetest.SeedsFrom(t, 1, 1, 1) {
+		suitetest.RunSeed(t, seed, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) { v.test(t, span, interval, seed) })
+		})
 	}
 }
 
