@@ -45,7 +45,7 @@ var secondTierConcurrency = max(1, runtime.NumCPU()/4)
 
 // racePackages are those in which goroutines share data. They run in the sizes of the first tier.
 var racePackages = []string{
-	"./client/...", "./test/linearizability", "./internal/manifest",
+	"./client/...", "./controllers/...", "./test/linearizability", "./internal/cli/...", "./internal/manifest",
 	"./internal/localnet", "./internal/localnet/admin", "./internal/localnet/commands", "./internal/localnet/logs",
 	"./internal/localnet/screen", "./internal/localnet/state", "./internal/localnet/supervisor", "./internal/localnet/testdriver",
 	"./internal/localnet/watch",
