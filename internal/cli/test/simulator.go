@@ -74,7 +74,9 @@ func (d simulatorDriver) run(ctx context.Context, c testCase, round int, r *test
 }
 
 // runAlone runs a test with each seed until one does not pass. The run becomes that of this seed, or else that of the first one.
-func (d simulatorDriver) runAlone(ctx context.Context, c testCase, r *testreport.Run, p *testreport.Progress, csv *testreport.LiveCSV) error {
+func (d simulatorDriver) runAlone(
+	ctx context.Context, c testCase, r *testreport.Run, p *testreport.Progress, csv *testreport.LiveCSV,
+) error {
 	s := newSeedSearch(d, c, p)
 	if d.seeds > 1 {
 		return s.run(ctx, r, csv)
