@@ -6,10 +6,12 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/config"
@@ -101,15 +103,26 @@ func TestNodeHasItsRegionsFromTheStartAndFollowsChanges(t *testing.T) {
 	must(t, err)
 	defer n.Close()
 
-	checkStatus := func(region string) error {
-		status, err := n.Backend().Status(t.Context())
+	api, err := client.Dial(t.Context(), n.Addresses().API, client.Options{})
+	must(t, err)
+	defer api.Close()
+
+	// posnet status and posnet fork read these two responses.
+	checkRegions := func(region string) error {
+		var peers message.Peers
+		must(t, api.Do(t.Context(), message.OpPeers, nil, &peers))
+		if want := []message.RoundTrip{{From: region, To: "moon", Time: config.MaxRoundTrip}}; !slices.Equal(peers.RoundTrips, want) {
+			return fmt.Errorf("the node reports the round trips %+v, want %+v", peers.RoundTrips, want)
+		}
+
+		status, err := api.Status(t.Context())
 		want := message.Regions{Own: region, Hash: regionsOfAlice(region).Hash()}
 		if err == nil && (*status.Regions != want || status.Faults != nil) {
 			return fmt.Errorf("the node reports the regions %+v and the faults %+v, want only %+v", *status.Regions, status.Faults, want)
 		}
 		return err
 	}
-	must(t, checkStatus("europe"))
+	must(t, checkRegions("europe"))
 
 	// A slow host can only make the message later.
 	select {
@@ -122,5 +135,5 @@ func TestNodeHasItsRegionsFromTheStartAndFollowsChanges(t *testing.T) {
 	}
 
 	must(t, os.WriteFile(path, regionsOfAlice("japan").Encode(), 0o600))
-	await.NoError(t, "the new region", func() error { return checkStatus("japan") })
+	await.NoError(t, "the new region", func() error { return checkRegions("japan") })
 }

@@ -1,6 +1,7 @@
 package experiment
 
 import (
+	"fmt"
 	"math"
 	"math/rand/v2"
 	"slices"
@@ -72,6 +73,40 @@ func TestBaselineComparesPairs(t *testing.T) {
 	} {
 		if got := cellsOf(paired(tt.baseline, tt.other).Baseline()); !slices.Contains(got, "new | a | "+tt.want) {
 			t.Errorf("%s: got\n%s\nwant %s", name, strings.Join(got, "\n"), tt.want)
+		}
+	}
+}
+
+// Each reason to drop a pair holds for both of its runs, so swapping the baseline and the other value changes no count.
+func TestEitherRunCanDropAPair(t *testing.T) {
+	counts := func(baseline, other Run) (all []string, dropped int) {
+		second := committing(100) // so that both combinations have the step
+		second.Number = 2
+
+		e := paired(nil, nil)
+		e.Combinations[0].Runs, e.Combinations[1].Runs = []Run{baseline, second}, []Run{other, second}
+
+		for _, d := range e.Differences() {
+			all = append(all, fmt.Sprintf("%s: %d and %d dropped", d.Measure, d.Pairs, d.DroppedPairs))
+			dropped += d.DroppedPairs
+		}
+		return all, dropped
+	}
+
+	for reason, spoil := range map[string]func(*Run){
+		"the generator fell behind": func(r *Run) { r.Rows[0].Load.GeneratorFellBehind = true },
+		"a lower bound":             func(r *Run) { r.Rows[0].Load.P50IsLowerBound = true },
+		"a missing value":           func(r *Run) { r.Rows[0].Load = nil },
+		"a longer step":             func(r *Run) { r.Rows[0].Seconds *= 2 },
+		"a missing step":            func(r *Run) { r.Rows = nil },
+		"no measurement":            func(r *Run) { r.Rows[0].isMeasured = false },
+	} {
+		sound, spoiled := committing(100), committing(100)
+		spoil(&spoiled)
+
+		asOther, dropped := counts(sound, spoiled)
+		if asBaseline, _ := counts(spoiled, sound); dropped == 0 || !slices.Equal(asBaseline, asOther) {
+			t.Errorf("%s: the pairs are\n%q in the baseline, and\n%q in the other value", reason, asBaseline, asOther)
 		}
 	}
 }

@@ -47,10 +47,11 @@ type model struct {
 
 // chainState is what a reset or a revert discards.
 type chainState struct {
-	height    uint64
-	stopped   []string
-	wiped     []string
-	faultFile faultfile.File
+	height     uint64
+	advancedTo types.Time // mining waits for a block with this time
+	stopped    []string
+	wiped      []string
+	faultFile  faultfile.File
 }
 
 func (m *model) locked(f func()) {
@@ -178,9 +179,11 @@ func (m *model) watch(context.Context, watch.Network) *watch.Snapshot {
 // mine keeps the contract of mining.Run: its target is a height, and it ends with its chain.
 func (m *model) mine(ctx context.Context, p mining.Progress, o mining.Options) error {
 	if o.Advance != nil {
-		if _, err := o.Advance.Store(); err != nil {
+		newTime, err := o.Advance.Store()
+		if err != nil {
 			return err
 		}
+		m.locked(func() { m.chain.advancedTo = newTime })
 	}
 
 	m.locked(func() { p.Target = m.chain.height + p.Blocks })

@@ -9,6 +9,8 @@ import (
 
 	"github.com/posnet/posnet/internal/control/mining"
 	"github.com/posnet/posnet/internal/localnet/admin"
+	"github.com/posnet/posnet/node/config/clockfile"
+	"github.com/posnet/posnet/node/types"
 )
 
 // scope is how a command relates to the chain on which it begins.
@@ -146,6 +148,24 @@ func TestNoFaultOutlastsItsChain(t *testing.T) {
 			}
 		})
 	}
+}
+
+// The nodes read the stored lead, and mining waits for the new time. If these disagree, an advance hangs or sets the time back.
+func TestAdvancesAddUp(t *testing.T) {
+	simulate(t, func(f *fixture) {
+		var sum time.Duration
+		for _, by := range []time.Duration{336 * time.Hour, time.Hour, time.Hour} {
+			sum += by
+			wantTime := types.TimeOf(time.Now().Add(sum))
+			f.must(f.Advance(f.t.Context(), by, 1, func(mining.Progress) {}))
+
+			lead, err := clockfile.Read(f.env.Dir.Path())
+			f.must(err)
+			if newTime := f.model.chain.advancedTo; lead != sum || newTime != wantTime {
+				t.Errorf("the lead is %v, and the time %v; want %v and %v", lead, newTime, sum, wantTime)
+			}
+		}
+	})
 }
 
 // The supervisor unlocks the directory after Close, so a later change could harm another network.
