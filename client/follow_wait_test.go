@@ -10,7 +10,7 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/testkits/await"
-	"github.com/posnet/posnet/internal/testkits/dialecttest"
+	"github.com/posnet/posnet/internal/testkits/relaytest"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -103,16 +103,16 @@ func TestFollowersReportFailedNodes(t *testing.T) {
 	pay(t.Context(), connect(t, urls...), 1).want(t, client.Committed, "")
 
 	var streams atomic.Int64
-	hangs := dialecttest.Dialect(func(frame []byte) []byte {
+	hangs := relaytest.Start(t, urls[0], func(frame []byte) relaytest.Action {
 		if streams.Load() >= int64(len(followers)) {
-			return nil
+			return relaytest.Drop()
 		}
 		if strings.HasPrefix(string(frame), `{"topic":`) {
 			streams.Add(1)
 		}
-		return frame
+		return relaytest.Forward(frame)
 	})
-	n := connect(t, hangs.Serve(t, urls[0]))
+	n := connect(t, hangs)
 	wantEnd(t, &wg, n, client.FollowOptions{}, "reported\nthe node does not respond")
 
 	// This one has lost its quorum.

@@ -4,20 +4,17 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"net/http"
-	"net/http/httptest"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
-
-	"github.com/gorilla/websocket"
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/manifest"
 	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/inprocess"
+	"github.com/posnet/posnet/internal/testkits/relaytest"
 	"github.com/posnet/posnet/internal/testkits/topologytest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -128,34 +125,25 @@ func awaitPool(t *testing.T, node *inprocess.Node, size int) {
 	})
 }
 
-// relay forwards websockets to a node, and lets a test edit the responses.
+// relay lets a test edit the decoded responses of a node, by operation.
 type relay struct {
+	relaytest.Relay
 	url       string
 	minHeight atomic.Uint64 // of the last request that had one
 
-	mu     sync.Mutex
-	target string
-	edit   func(op message.Op, response *message.Response)
+	mu   sync.Mutex
+	edit func(op message.Op, response *message.Response)
 }
 
 // lostResponse is a status that makes a relay close the connection instead.
 const lostResponse = -1
 
 func startRelay(t *testing.T, target string, edit func(message.Op, *message.Response)) *relay {
-	r := &relay{target: target, edit: edit}
-
-	server := httptest.NewServer(r)
-	t.Cleanup(server.Close)
-	r.url = server.URL
+	r := &relay{edit: edit}
+	r.OnWebsocket = r.newEdits
+	r.url = "http://" + r.Start(t, target)
 
 	return r
-}
-
-func (r *relay) redirect(target string) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-
-	r.target = target
 }
 
 func (r *relay) setEdit(edit func(message.Op, *message.Response)) {
@@ -172,42 +160,24 @@ func (r *relay) noteMinHeight(frame []byte) {
 	}
 }
 
-func (r *relay) ServeHTTP(w http.ResponseWriter, request *http.Request) {
-	r.mu.Lock()
-	node, _, err := websocket.DefaultDialer.Dial("ws://"+r.target+"/ws", nil)
-	r.mu.Unlock()
-	if err != nil {
-		return
-	}
-	defer node.Close()
-
-	caller, err := new(websocket.Upgrader).Upgrade(w, request, nil)
-	if err != nil {
-		return
-	}
-	defer caller.Close()
-
+func (r *relay) newEdits(*relaytest.Websocket) (requests, responses relaytest.Edit) {
 	ops := make(chan message.Op, 1024) // responses have the order of the requests
-	go func() {
-		defer node.Close()
-		for {
-			var parsed message.Request
-			_, frame, _ := caller.ReadMessage()
-			if json.Unmarshal(frame, &parsed) != nil {
-				return
-			}
 
-			r.noteMinHeight(frame)
-			ops <- parsed.Op
-			node.WriteMessage(websocket.TextMessage, frame)
+	requests = func(frame []byte) relaytest.Action {
+		var request message.Request
+		if json.Unmarshal(frame, &request) != nil {
+			return relaytest.Close()
 		}
-	}()
 
-	for {
+		r.noteMinHeight(frame)
+		ops <- request.Op
+		return relaytest.Forward(frame)
+	}
+
+	responses = func(frame []byte) relaytest.Action {
 		var response message.Response
-		_, frame, _ := node.ReadMessage()
 		if json.Unmarshal(frame, &response) != nil {
-			return
+			return relaytest.Close()
 		}
 
 		if response.Topic == "" {
@@ -217,10 +187,12 @@ func (r *relay) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 			frame, _ = json.Marshal(response)
 		}
 		if response.Status == lostResponse {
-			return
+			return relaytest.Close()
 		}
-		caller.WriteMessage(websocket.TextMessage, frame)
+		return relaytest.Forward(frame)
 	}
+
+	return requests, responses
 }
 
 func unchanged(message.Op, *message.Response) {}

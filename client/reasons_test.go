@@ -8,7 +8,7 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/testkits/await"
-	"github.com/posnet/posnet/internal/testkits/dialecttest"
+	"github.com/posnet/posnet/internal/testkits/relaytest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -24,12 +24,12 @@ func wantReason(t *testing.T, err error, want message.ErrorReason) {
 func TestOutcomesDoNotDependOnTexts(t *testing.T) {
 	t.Parallel()
 
-	for name, d := range dialecttest.All() {
+	for name, d := range relaytest.Dialects() {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			ctx := t.Context()
 			_, urls := startNodes(t, 1, atOnce)
-			n := connect(t, d.Serve(t, urls[0]))
+			n := connect(t, relaytest.Start(t, urls[0], d))
 			other := connect(t, urls...)
 
 			// Another program takes the nonce between signing and sending.
@@ -60,8 +60,8 @@ func TestErrorsHaveReasonsInAllDialects(t *testing.T) {
 	early := &types.Record{Type: types.Transfer, Sender: types.Genesis, Receiver: payerAccount, Amount: 1}
 	early.Time = types.TimeOf(time.Now().Add(24 * time.Hour))
 
-	for _, d := range dialecttest.All() {
-		c, err := client.Dial(ctx, d.Serve(t, urls[0]), client.Options{})
+	for _, d := range relaytest.Dialects() {
+		c, err := client.Dial(ctx, relaytest.Start(t, urls[0], d), client.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}

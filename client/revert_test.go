@@ -47,7 +47,7 @@ func (r *revertibleNode) revert(t *testing.T) {
 	r.reverts++
 	r.setEdit(afterReverts(r.reverts))
 	r.node = inprocess.Start(t, r.design, 0).Nodes[0]
-	r.redirect(r.node.Addresses().API)
+	r.SetTarget(r.node.Addresses().API)
 }
 
 // reset starts a network with another id at the same URL.
@@ -58,7 +58,7 @@ func (r *revertibleNode) reset(t *testing.T, rule string, fields ...string) {
 	r.setEdit(unchanged)
 	r.design = newDesign(t, 1, rule, fields...)
 	r.node = inprocess.Start(t, r.design, 0).Nodes[0]
-	r.redirect(r.node.Addresses().API)
+	r.SetTarget(r.node.Addresses().API)
 }
 
 // submitPayment returns a pending payment, as a program would read it from its file.

@@ -337,7 +337,7 @@ func TestOtherNetworkIsNeverUsed(t *testing.T) {
 	done := startPayment(ctx, n, 5)
 	awaitPool(t, nodes.Nodes[0], 1)
 
-	address.redirect(others[0]) // a reset
+	address.SetTarget(others[0]) // a reset
 	nodes.Nodes[0].Stop()
 
 	unknown := (<-done).want(t, client.Unknown, "reset")

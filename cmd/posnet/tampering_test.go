@@ -2,18 +2,15 @@ package main
 
 import (
 	"bytes"
-	"errors"
-	"io"
-	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
 
-	"github.com/gorilla/websocket"
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"github.com/posnet/posnet/internal/testkits/relaytest"
 	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/types"
 )
@@ -123,41 +120,14 @@ func serveTamperingProxy(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Fatalf("usage: tamper VARIABLE NODE OLD NEW")
 	}
 	before, after := []byte(args[2]), []byte(args[3])
-	var upgrader websocket.Upgrader
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		node, _, err := websocket.DefaultDialer.Dial("ws://"+args[1]+"/ws", nil)
-		if err != nil {
-			http.Error(w, err.Error(), http.StatusBadGateway)
-			return
-		}
-		defer node.Close()
-		client, err := upgrader.Upgrade(w, r, nil)
-		if err != nil {
-			return
-		}
-		defer client.Close()
-		go func() {
-			_ = copyMessages(node, client, func(text []byte) []byte { return text }) // until a connection closes
-			node.Close()
-		}()
-		_ = copyMessages(client, node, func(text []byte) []byte { return bytes.Replace(text, before, after, 1) })
-	}))
+	relay := &relaytest.Relay{Responses: func(frame []byte) relaytest.Action {
+		return relaytest.Forward(bytes.Replace(frame, before, after, 1))
+	}}
+	relay.SetTarget(args[1])
+
+	server := httptest.NewServer(relay)
 	ts.Defer(server.Close)
 	ts.Setenv(args[0], strings.TrimPrefix(server.URL, "http://127.0.0.1:"))
-}
-
-// copyMessages forwards messages until a connection closes.
-func copyMessages(to, from *websocket.Conn, change func([]byte) []byte) error {
-	for {
-		kind, r, err := from.NextReader()
-		if err != nil {
-			return err
-		}
-		text, err := io.ReadAll(r)
-		if err = errors.Join(err, to.WriteMessage(kind, change(text))); err != nil {
-			return err
-		}
-	}
 }
 
 // replaceInFile replaces a text that a file must contain: "replace FILE OLD NEW".

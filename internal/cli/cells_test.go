@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/relaytest"
 	"github.com/posnet/posnet/internal/testkits/testchain"
 )
 
@@ -16,11 +17,11 @@ var nodeText = regexp.MustCompile(
 func TestTextFromANodeStaysInItsCell(t *testing.T) {
 	isolate(t)
 
-	address := interceptResponses(t, serveChain(t, testchain.StakingChain(), 1), func(response []byte) []byte {
+	address := relaytest.Start(t, serveChain(t, testchain.StakingChain(), 1), func(response []byte) relaytest.Action {
 		if bytes.Contains(response, []byte(`"genesis":{`)) { // it is compared with the id of the network
-			return response
+			return relaytest.Forward(response)
 		}
-		return nodeText.ReplaceAll(response, []byte(`$1+\tCELL\n\nLINE"`))
+		return relaytest.Forward(nodeText.ReplaceAll(response, []byte(`$1+\tCELL\n\nLINE"`)))
 	})
 
 	// A tab that reaches a table becomes at least two spaces. A text that posnet wraps has no empty line.

@@ -6,14 +6,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
-	"net/http/httptest"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"testing"
 
-	"github.com/gorilla/websocket"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/client"
@@ -21,6 +17,7 @@ import (
 	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/inprocess"
+	"github.com/posnet/posnet/internal/testkits/relaytest"
 	"github.com/posnet/posnet/internal/testkits/topologytest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -140,56 +137,26 @@ func TestSendBehindDroppedRecords(t *testing.T) {
 	}
 }
 
-// interceptMerges forwards to a node, and replaces its response to each accepted merge. nil closes the connection.
-func interceptMerges(t *testing.T, address string, replace func(response []byte) []byte) string {
-	return interceptResponses(t, address, func(response []byte) []byte {
+// interceptMerges forwards to a node, and edits its response to each accepted merge.
+func interceptMerges(t *testing.T, address string, edit relaytest.Edit) string {
+	return relaytest.Start(t, address, func(response []byte) relaytest.Action {
 		if bytes.HasPrefix(response, []byte(`{"status":202`)) {
-			return replace(response)
+			return edit(response)
 		}
-		return response
+		return relaytest.Forward(response)
 	})
-}
-
-// interceptResponses is like interceptMerges for all responses.
-func interceptResponses(t *testing.T, address string, replace func(response []byte) []byte) string {
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		node, _, err := websocket.DefaultDialer.Dial("ws://"+address+"/ws", nil)
-		if err != nil {
-			return
-		}
-		command, err := new(websocket.Upgrader).Upgrade(w, r, nil)
-		if err != nil {
-			return
-		}
-
-		forward := func(to, from *websocket.Conn) {
-			defer to.Close()
-			for {
-				_, frame, _ := from.ReadMessage()
-				if from == node && frame != nil {
-					frame = replace(frame)
-				}
-				if frame == nil || to.WriteMessage(websocket.TextMessage, frame) != nil {
-					return
-				}
-			}
-		}
-		go forward(node, command)
-		forward(command, node)
-	}))
-	t.Cleanup(server.Close)
-
-	return server.URL
 }
 
 func TestSendPaysOnce(t *testing.T) {
 	n := startNetwork(t, "pool.size >= 1")
 
 	// The response is lost.
-	var once sync.Once
-	url := interceptMerges(t, n.Nodes[0].Addresses().API, func(response []byte) []byte {
-		once.Do(func() { response = nil })
-		return response
+	var isLost atomic.Bool
+	url := interceptMerges(t, n.Nodes[0].Addresses().API, func(response []byte) relaytest.Action {
+		if !isLost.Swap(true) {
+			return relaytest.Close()
+		}
+		return relaytest.Forward(response)
 	})
 	if err := <-startSend(t.Context(), url, "5"); err != nil {
 		t.Fatal(err)
@@ -198,11 +165,12 @@ func TestSendPaysOnce(t *testing.T) {
 
 	// The node reports conflicts that do not exist.
 	var merges atomic.Int32
-	url = interceptMerges(t, n.Nodes[0].Addresses().API, func(response []byte) []byte {
+	url = interceptMerges(t, n.Nodes[0].Addresses().API, func(response []byte) relaytest.Action {
 		if merges.Add(1) > 2 {
-			return response
+			return relaytest.Forward(response)
 		}
-		return bytes.Replace(response, []byte(`202,"error":"Accepted"`), []byte(`400,"error":"nonce","reason":"NonceConflict"`), 1)
+		conflict := []byte(`400,"error":"nonce","reason":"NonceConflict"`)
+		return relaytest.Forward(bytes.Replace(response, []byte(`202,"error":"Accepted"`), conflict, 1))
 	})
 	if err := <-startSend(t.Context(), url, "5", "--network", n.Genesis.Network().String()); err != nil {
 		t.Fatal(err)
@@ -214,9 +182,9 @@ func TestUnknownResultHasID(t *testing.T) {
 	n := startClassroom(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	url := interceptMerges(t, n.Nodes[0].Addresses().API, func([]byte) []byte {
+	url := interceptMerges(t, n.Nodes[0].Addresses().API, func([]byte) relaytest.Action {
 		cancel()
-		return nil
+		return relaytest.Close()
 	})
 
 	out, err := posnet(ctx, "mint", "dev0", "1", "-ojson", "--url", url)
@@ -237,8 +205,8 @@ func TestUnknownResultHasID(t *testing.T) {
 func TestMintThatOneNodeDropsIsUnknown(t *testing.T) {
 	t.Parallel()
 
-	url := interceptResponses(t, startClassroom(t).Nodes[0].Addresses().API, func(response []byte) []byte {
-		return bytes.ReplaceAll(response, []byte(`"state":"pooled"`), []byte(`"state":"dropped"`))
+	url := relaytest.Start(t, startClassroom(t).Nodes[0].Addresses().API, func(response []byte) relaytest.Action {
+		return relaytest.Forward(bytes.ReplaceAll(response, []byte(`"state":"pooled"`), []byte(`"state":"dropped"`)))
 	})
 	if _, err := posnet(t.Context(), "mint", "dev0", "1", "--url", url); usage.ExitCode(err) != usage.ExitUnknown {
 		t.Errorf("got %v", err)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/inprocess"
+	"github.com/posnet/posnet/internal/testkits/relaytest"
 )
 
 func formsOfAddress(f *fixture) {
@@ -40,7 +41,7 @@ func ipv6(f *fixture) {
 		f.Skipf("the host has no IPv6: %v", err)
 	}
 
-	server := new(gateway).newServer(f.T, f.address())
+	server := new(relaytest.Relay).NewServer(f.T, f.address())
 	server.Listener.Close()
 	server.Listener = listener
 	server.Start()
@@ -54,7 +55,7 @@ func tls(f *fixture) {
 		f.Skip("Go reads SSL_CERT_FILE only on Linux")
 	}
 
-	server := new(gateway).newServer(f.T, f.address())
+	server := new(relaytest.Relay).NewServer(f.T, f.address())
 	server.StartTLS()
 
 	f.open(server.URL)
@@ -68,14 +69,14 @@ func tls(f *fixture) {
 }
 
 func pathAndQuery(f *fixture) {
-	g := &gateway{refuse: func(r *http.Request) int {
+	g := &relaytest.Relay{Refuse: func(r *http.Request) int {
 		hasPath := r.URL.Path == "/chain/" || r.URL.Path == "/chain/ws"
 		if !hasPath || r.URL.RawQuery != "token="+secret {
 			return http.StatusNotFound
 		}
 		return 0
 	}}
-	address := g.start(f.T, f.address())
+	address := g.Start(f.T, f.address())
 
 	for _, form := range []string{"%s/chain", "http://%s/chain/", "http://%s/chain/index.html", "ws://%s/chain/ws"} {
 		f.open(fmt.Sprintf(form, address) + "?token=" + secret)
@@ -83,20 +84,20 @@ func pathAndQuery(f *fixture) {
 }
 
 func anyWebsocketPath(f *fixture) {
-	g := &gateway{refuse: func(r *http.Request) int {
+	g := &relaytest.Relay{Refuse: func(r *http.Request) int {
 		if r.URL.Path != "/socket" {
 			return http.StatusNotFound
 		}
 		return 0
 	}}
 
-	f.open("ws://" + g.start(f.T, f.address()) + "/socket")
+	f.open("ws://" + g.Start(f.T, f.address()) + "/socket")
 }
 
 func listOfAddresses(f *fixture) {
-	down := &gateway{refuse: func(*http.Request) int { return http.StatusBadGateway }}
+	down := &relaytest.Relay{Refuse: func(*http.Request) int { return http.StatusBadGateway }}
 
-	f.open(down.start(f.T, f.address()), f.address())
+	f.open(down.Start(f.T, f.address()), f.address())
 	f.expect(committed, f.transfer(1))
 	f.expectIncome(1)
 }
@@ -121,8 +122,8 @@ func defaultAddress(f *fixture) {
 }
 
 func defaultAddresses(f *fixture) {
-	g := &gateway{refuse: func(*http.Request) int { return http.StatusBadGateway }}
-	down := g.start(f.T, f.address())
+	g := &relaytest.Relay{Refuse: func(*http.Request) int { return http.StatusBadGateway }}
+	down := g.Start(f.T, f.address())
 
 	f.payWithVariables("", down, f.address())
 	f.payWithVariables(down, f.address(), down)
@@ -145,13 +146,13 @@ func twoNetworks(f *fixture) {
 }
 
 func password(f *fixture) {
-	g := &gateway{refuse: func(r *http.Request) int {
+	g := &relaytest.Relay{Refuse: func(r *http.Request) int {
 		if user, password, _ := r.BasicAuth(); user != "me@home" || password != secret+"@:/ ü%" {
 			return http.StatusUnauthorized
 		}
 		return 0
 	}}
-	address := g.start(f.T, f.address())
+	address := g.Start(f.T, f.address())
 
 	for _, scheme := range []string{"", "ws://", "http://"} {
 		f.open(scheme + "me%40home:" + secret + "%40%3A%2F%20%C3%BC%25@" + address)
@@ -162,8 +163,8 @@ func password(f *fixture) {
 
 func gatewayRefusals(f *fixture) {
 	for _, status := range []int{http.StatusUnauthorized, http.StatusNotFound, http.StatusBadGateway} {
-		g := &gateway{refuse: func(*http.Request) int { return status }}
-		address := "http://me:" + secret + "@" + g.start(f.T, f.address()) + "/?token=" + secret
+		g := &relaytest.Relay{Refuse: func(*http.Request) int { return status }}
+		address := "http://me:" + secret + "@" + g.Start(f.T, f.address()) + "/?token=" + secret
 
 		f.withShortTimeout(func(timeout time.Duration) bool {
 			text := f.expect(failed, opening(timeout, address))[0].Text
@@ -177,14 +178,14 @@ func outageOfGateway(f *fixture) {
 	var hasFailed atomic.Bool
 	var refusals atomic.Int32
 
-	g := &gateway{
-		edit: func(response []byte) []byte {
+	g := &relaytest.Relay{
+		Responses: func(response []byte) relaytest.Action {
 			if isAcceptance(response) && !hasFailed.Swap(true) {
-				return nil
+				return relaytest.Close()
 			}
-			return response
+			return relaytest.Forward(response)
 		},
-		refuse: func(*http.Request) int {
+		Refuse: func(*http.Request) int {
 			if hasFailed.Load() && refusals.Add(1) <= 3 {
 				return http.StatusBadGateway
 			}
@@ -192,7 +193,7 @@ func outageOfGateway(f *fixture) {
 		},
 	}
 
-	f.open(g.start(f.T, f.address()))
+	f.open(g.Start(f.T, f.address()))
 	f.expect(committed, f.transfer(5))
 	f.expectIncome(5)
 }

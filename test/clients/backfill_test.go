@@ -10,6 +10,7 @@ import (
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/inprocess"
+	"github.com/posnet/posnet/internal/testkits/relaytest"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -165,14 +166,12 @@ func recordDuringBackfill(f *fixture) {
 	f.expectFailure("NotYetError Backfilling", paid)
 
 	// Backfill ends between the node's 404 and the next request of the client.
-	g := &gateway{edit: func(response []byte) []byte {
+	f.open(relaytest.Start(f.T, f.address(), relaytest.Observe(func(response []byte) {
 		if bytes.HasPrefix(response, []byte(`{"status":404,`)) {
 			b.resume()
 			b.awaitEnd()
 		}
-		return response
-	}}
-	f.open(g.start(f.T, f.address()))
+	})))
 
 	b.expectFirstBlock(paid)
 	f.expectFailure("NotFoundError", neverSent)

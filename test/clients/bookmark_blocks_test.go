@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 
 	"github.com/posnet/posnet/internal/testkits/inprocess"
+	"github.com/posnet/posnet/internal/testkits/relaytest"
 )
 
 const blockIsGone = "is no longer in the chain"
@@ -101,8 +102,8 @@ func resumeOnShorterCopy(f *fixture) {
 
 func restoreUnderFollower(f *fixture) {
 	f.network = inprocess.Start(f.T, newDesign(f.T, 1), 0)
-	g := &gateway{}
-	f.open(g.start(f.T, f.address()))
+	g := &relaytest.Relay{}
+	f.open(g.Start(f.T, f.address()))
 
 	next := request{Op: "next", Receiver: f.shop.String()}
 	f.expect(committed, f.transfer(1))
@@ -110,7 +111,7 @@ func restoreUnderFollower(f *fixture) {
 
 	f.restoreGenesis()
 	f.network.MintUntil(3)
-	g.target.Store(new(f.address()))
+	g.ReplaceTarget(f.address())
 	f.expect(committed, f.transfer(2))
 	f.expectFailure(blockIsGone, next)
 }
@@ -137,14 +138,14 @@ func resumeOnLaggingNode(f *fixture) {
 
 	var statuses atomic.Int32
 	started := make(chan struct{})
-	g := &gateway{hold: func(request []byte) {
+	g := &relaytest.Relay{Requests: relaytest.Observe(func(request []byte) {
 		if bytes.Contains(request, []byte(`"status"`)) && statuses.Add(1) == polls {
 			defer close(started)
 			ahead.Start()
 		}
-	}}
+	})}
 
-	f.open(g.start(f.T, behind.Addresses().API))
+	f.open(g.Start(f.T, behind.Addresses().API))
 	f.expectHeight(second.Height+1, resuming("records", second.Bookmark))
 	<-started
 }
@@ -172,13 +173,12 @@ func resumeOnNodeWithoutHashes(f *fixture) {
 	first := f.expect(committed, firstRecord)[0].Bookmark
 	second := f.expect(committed, resuming("records", first))[0].Bookmark
 
-	g := &gateway{edit: func(response []byte) []byte {
+	f.open(relaytest.Start(f.T, f.address(), func(response []byte) relaytest.Action {
 		if !strings.HasPrefix(string(response), `{"topic":`) {
-			return response
+			return relaytest.Forward(response)
 		}
-		return frameHash.ReplaceAll(response, []byte("}}"))
-	}}
-	f.open(g.start(f.T, f.address()))
+		return relaytest.Forward(frameHash.ReplaceAll(response, []byte("}}")))
+	}))
 
 	for _, bookmark := range []string{first, withoutHash(first)} {
 		if got := f.expect(committed, resuming("records", bookmark))[0].Bookmark; got != withoutHash(second) {

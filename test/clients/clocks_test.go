@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/posnet/posnet/internal/testkits/relaytest"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -33,16 +34,15 @@ func refusedTime(f *fixture) {
 	var isShifted atomic.Bool
 	isShifted.Store(true)
 
-	g := &gateway{edit: func(response []byte) []byte {
+	f.open(relaytest.Start(f.T, f.address(), func(response []byte) relaytest.Action {
 		if bytes.Contains(response, []byte(message.ReasonTimeOutOfRange)) {
 			isShifted.Store(false)
 		}
 		if !isShifted.Load() || !bytes.Contains(response, []byte(`"onlineStake":`)) {
-			return response
+			return relaytest.Forward(response)
 		}
-		return statusTime.ReplaceAll(response, []byte(`,"time":"2100-01-01T00:00:00Z","recordTime":"4102444800"`))
-	}}
-	f.open(g.start(f.T, f.address()))
+		return relaytest.Forward(statusTime.ReplaceAll(response, []byte(`,"time":"2100-01-01T00:00:00Z","recordTime":"4102444800"`)))
+	}))
 
 	f.expect(committed, f.mint(1))
 	f.expectIncome(1)

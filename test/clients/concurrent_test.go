@@ -7,6 +7,7 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/testkits/inprocess"
+	"github.com/posnet/posnet/internal/testkits/relaytest"
 )
 
 // A client may send concurrent transfers of one key in one merge. These situations hold however it divides them.
@@ -42,16 +43,16 @@ func (f *fixture) useStrictNetwork(rule string) {
 	f.network = inprocess.Start(f.T, d, 0)
 }
 
-// atRecord returns a function for gateway.hold. It runs an action before the merge with the nth signed record.
-func atRecord(n int, action func()) func([]byte) {
+// atRecord returns an edit of the requests. It runs an action before the merge with the nth signed record.
+func atRecord(n int, action func()) relaytest.Edit {
 	var sent atomic.Int64
 
-	return func(request []byte) {
+	return relaytest.Observe(func(request []byte) {
 		records := bytes.Count(request, []byte(`"signature"`))
 		if total := int(sent.Add(int64(records))); total >= n && total-records < n {
 			action()
 		}
-	}
+	})
 }
 
 // expectStates checks that the calls with too much data have failed, and that all others but the canceled ones are in a state.
@@ -143,12 +144,12 @@ func rivalAmongOthers(f *fixture) {
 	rival := client.NewAccount(key, f.network.Genesis.Network(), middle-1).Transfer(client.AccountOf("rival"), 1)
 	node := f.network.Nodes[0].Dial()
 
-	g := &gateway{hold: atRecord(middle, func() {
+	g := &relaytest.Relay{Requests: atRecord(middle, func() {
 		if err := node.Merge(f.Context(), rival); err != nil {
 			f.Error(err)
 		}
 	})}
-	f.open(g.start(f.T, f.address()))
+	f.open(g.Start(f.T, f.address()))
 
 	f.payConcurrently(f.distinctTransfers())
 }
@@ -166,8 +167,8 @@ func canceledAmongOthers(f *fixture) {
 
 func lostResponseAmongOthers(f *fixture) {
 	g, loseNext := newLosingGateway(f)
-	g.hold = atRecord(concurrentCalls/2, loseNext)
-	f.open(g.start(f.T, f.address()))
+	g.Requests = atRecord(concurrentCalls/2, loseNext)
+	f.open(g.Start(f.T, f.address()))
 
 	f.payConcurrently(f.distinctTransfers())
 }
@@ -176,9 +177,9 @@ func lostResponseAmongOthers(f *fixture) {
 func lostRequestAmongOthers(f *fixture) {
 	f.useStrictNetwork("pool.size >= 1")
 
-	g := &gateway{}
-	g.hold = atRecord(concurrentCalls/2, func() { g.target.Store(new(f.address())) }) // ends the websocket
-	f.open(g.start(f.T, f.address()))
+	g := &relaytest.Relay{}
+	g.Requests = atRecord(concurrentCalls/2, func() { g.ReplaceTarget(f.address()) }) // ends the websocket
+	f.open(g.Start(f.T, f.address()))
 
 	f.payConcurrently(f.distinctTransfers().withRefusals())
 }

@@ -5,18 +5,20 @@ import (
 	"sync/atomic"
 
 	"github.com/gorilla/websocket"
+
+	"github.com/posnet/posnet/internal/testkits/relaytest"
 )
 
 // The payment is final before the loop gets its own connection.
 func paymentAfterLoopBegan(f *fixture) {
 	var isFull atomic.Bool
-	g := &gateway{refuse: func(r *http.Request) int {
+	g := &relaytest.Relay{Refuse: func(r *http.Request) int {
 		if isFull.Load() && websocket.IsWebSocketUpgrade(r) {
 			return http.StatusBadGateway
 		}
 		return 0
 	}}
-	f.open(g.start(f.T, f.address()))
+	f.open(g.Start(f.T, f.address()))
 
 	isFull.Store(true)
 	f.expect(opened, request{Op: "follow", Receiver: f.shop.String()})

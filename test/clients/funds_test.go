@@ -3,6 +3,8 @@ package clients_test
 import (
 	"bytes"
 	"sync/atomic"
+
+	"github.com/posnet/posnet/internal/testkits/relaytest"
 )
 
 // customer has a key, but no tokens.
@@ -38,13 +40,11 @@ func fundsDuringBlock(f *fixture) {
 	f.useManualNetwork(1)
 
 	var isArmed atomic.Bool
-	g := &gateway{edit: func(response []byte) []byte {
+	f.open(relaytest.Start(f.T, f.address(), relaytest.Observe(func(response []byte) {
 		if bytes.Contains(response, []byte(`"pendingNonce"`)) && isArmed.Swap(false) {
 			f.mine()
 		}
-		return response
-	}}
-	f.open(g.start(f.T, f.address()))
+	})))
 
 	f.expect(pooled, f.transfer(10).to(customer).withoutWaiting())
 	isArmed.Store(true)

@@ -1,27 +1,32 @@
 package clients_test
 
 import (
+	"bytes"
 	"net/http"
 	"sync/atomic"
 	"time"
 
 	"github.com/posnet/posnet/internal/testkits/inprocess"
+	"github.com/posnet/posnet/internal/testkits/relaytest"
 )
+
+// isAcceptance reports whether a message of a node is the response to a successful merge.
+func isAcceptance(response []byte) bool { return bytes.HasPrefix(response, []byte(`{"status":202,`)) }
 
 // losingGateway starts the gateway of newLosingGateway.
 func losingGateway(f *fixture) (address string, loseNext func()) {
 	g, loseNext := newLosingGateway(f)
-	return g.start(f.T, f.address()), loseNext
+	return g.Start(f.T, f.address()), loseNext
 }
 
 // newLosingGateway returns a gateway that closes the connection instead of confirming a record, once after each call of loseNext.
-func newLosingGateway(f *fixture) (g *gateway, loseNext func()) {
+func newLosingGateway(f *fixture) (g *relaytest.Relay, loseNext func()) {
 	var isArmed atomic.Bool
-	g = &gateway{edit: func(response []byte) []byte {
+	g = &relaytest.Relay{Responses: func(response []byte) relaytest.Action {
 		if isAcceptance(response) && isArmed.Swap(false) {
-			return nil
+			return relaytest.Close()
 		}
-		return response
+		return relaytest.Forward(response)
 	}}
 
 	f.Cleanup(func() {
@@ -46,24 +51,24 @@ func lostResponse(f *fixture) {
 // The node is unreachable from its acceptance of a payment until the client has given up.
 func unknownOutcome(f *fixture) {
 	var isDown atomic.Bool
-	g := &gateway{
-		edit: func(response []byte) []byte {
+	g := &relaytest.Relay{
+		Responses: func(response []byte) relaytest.Action {
 			if isAcceptance(response) {
 				isDown.Store(true)
 			}
 			if isDown.Load() {
-				return nil
+				return relaytest.Close()
 			}
-			return response
+			return relaytest.Forward(response)
 		},
-		refuse: func(*http.Request) int {
+		Refuse: func(*http.Request) int {
 			if isDown.Load() {
 				return http.StatusBadGateway
 			}
 			return 0
 		},
 	}
-	address := "http://me:" + secret + "@" + g.start(f.T, f.address())
+	address := "http://me:" + secret + "@" + g.Start(f.T, f.address())
 
 	var payment result
 	f.withShortTimeout(func(timeout time.Duration) bool {
@@ -88,11 +93,11 @@ func unknownOutcome(f *fixture) {
 }
 
 func resetUnderClient(f *fixture) {
-	g := &gateway{}
-	f.open(g.start(f.T, f.address()))
+	g := &relaytest.Relay{}
+	f.open(g.Start(f.T, f.address()))
 
 	f.network = inprocess.Start(f.T, newDesign(f.T, 1), 0)
-	g.target.Store(new(f.address()))
+	g.ReplaceTarget(f.address())
 
 	// The outcomes are not unknown, because a client reads from the node before it makes a record.
 	f.expectFailure("reset", f.transfer(1))

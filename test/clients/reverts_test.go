@@ -9,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/internal/testkits/inprocess"
 	"github.com/posnet/posnet/internal/testkits/programtest"
+	"github.com/posnet/posnet/internal/testkits/relaytest"
 	"github.com/posnet/posnet/posnettest"
 )
 
@@ -34,17 +35,16 @@ func (r *gatewayRevert) run() {
 }
 
 // afterRecords returns a gateway that reverts at the first acceptance after the client has sent so many records.
-func (r *gatewayRevert) afterRecords(count int) *gateway {
+func (r *gatewayRevert) afterRecords(count int) *relaytest.Relay {
 	var isDue atomic.Bool
 
-	return &gateway{
-		hold: atRecord(count, func() { isDue.Store(true) }),
-		edit: func(response []byte) []byte {
+	return &relaytest.Relay{
+		Requests: atRecord(count, func() { isDue.Store(true) }),
+		Responses: relaytest.Observe(func(response []byte) {
 			if isAcceptance(response) && isDue.Load() {
 				r.run()
 			}
-			return response
-		},
+		}),
 	}
 }
 
@@ -55,9 +55,9 @@ func (r *gatewayRevert) wait(t *testing.T) {
 }
 
 // openThrough connects the client to the first node, behind a gateway.
-func (f *fixture) openThrough(g *gateway, network *posnettest.Network) {
+func (f *fixture) openThrough(g *relaytest.Relay, network *posnettest.Network) {
 	f.Helper()
-	f.open(g.start(f.T, strings.TrimSuffix(strings.TrimPrefix(network.URLs[0], "ws://"), "/ws")))
+	f.open(g.Start(f.T, strings.TrimSuffix(strings.TrimPrefix(network.URLs[0], "ws://"), "/ws")))
 }
 
 // expectMinedIncome checks the balance of the shop after a block has taken all that waits.
@@ -104,12 +104,11 @@ func revertDuringPayment(f *fixture) {
 
 	for _, payment := range []request{f.transfer(7), f.mint(7)} {
 		revert := &gatewayRevert{network: network, to: saved}
-		g := &gateway{edit: func(response []byte) []byte {
+		g := &relaytest.Relay{Responses: relaytest.Observe(func(response []byte) {
 			if isAcceptance(response) {
 				revert.run()
 			}
-			return response
-		}}
+		})}
 		f.openThrough(g, network)
 
 		abandoned := f.expect(unknown, payment)[0]
@@ -142,15 +141,15 @@ func revertWithQueue(f *fixture) {
 	f.expectMinedIncome(network, 100)
 }
 
-// beforeFirstMerge returns a function for gateway.hold.
-func beforeFirstMerge(action func()) func([]byte) {
+// beforeFirstMerge returns an edit of the requests.
+func beforeFirstMerge(action func()) relaytest.Edit {
 	var once sync.Once
 
-	return func(request []byte) {
+	return relaytest.Observe(func(request []byte) {
 		if bytes.Contains(request, []byte(`"merge"`)) {
 			once.Do(action)
 		}
-	}
+	})
 }
 
 // No check of the client can close this gap: the record is on its way.
@@ -160,7 +159,7 @@ func revertBeforeMerge(f *fixture) {
 
 	for _, payment := range []request{f.transfer(7), f.mint(7)} {
 		revert := &gatewayRevert{network: network, to: saved}
-		f.openThrough(&gateway{hold: beforeFirstMerge(revert.run)}, network)
+		f.openThrough(&relaytest.Relay{Requests: beforeFirstMerge(revert.run)}, network)
 
 		f.expectReverted(f.call(payment.withoutWaiting())[0])
 		revert.wait(f.T)
@@ -173,9 +172,9 @@ func resetBeforeMerge(f *fixture) {
 	old := f.address()
 	f.network = inprocess.Start(f.T, newDesign(f.T, 1), 0)
 
-	g := &gateway{}
-	g.hold = beforeFirstMerge(func() { g.target.Store(new(f.address())) })
-	f.open(g.start(f.T, old))
+	g := &relaytest.Relay{}
+	g.Requests = beforeFirstMerge(func() { g.ReplaceTarget(f.address()) })
+	f.open(g.Start(f.T, old))
 
 	if got := f.call(f.mint(7))[0]; !strings.Contains(got.Text, "reset") {
 		f.Errorf("the mint is %s, and does not report the reset: %s", got.State, got.Text)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/testkits/floatcheck"
+	"github.com/posnet/posnet/internal/testkits/relaytest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -93,15 +94,14 @@ func equalMintsWithLateResponses(f *fixture) {
 	start := types.TimeOf(time.Now()).RoundUp().Add(time.Second)
 
 	var responses atomic.Int64
-	g := &gateway{edit: func(response []byte) []byte {
+	f.open(relaytest.Start(f.T, f.address(), func(response []byte) relaytest.Action {
 		if !bytes.Contains(response, []byte(`"headTime":`)) {
-			return response
+			return relaytest.Forward(response)
 		}
 
 		earlier := start.Add(-time.Duration(responses.Add(1)%calls) * time.Microsecond)
-		return statusTime.ReplaceAll(response, fmt.Appendf(nil, `,"time":"%s"`, message.Timestamp(earlier)))
-	}}
-	f.open(g.start(f.T, f.address()))
+		return relaytest.Forward(statusTime.ReplaceAll(response, fmt.Appendf(nil, `,"time":"%s"`, message.Timestamp(earlier))))
+	}))
 
 	for range calls {
 		f.expect(committed, f.mint(1))
@@ -115,13 +115,11 @@ var offeredTime = regexp.MustCompile(`"recordTime":"([^"]*)"`)
 // Each mint has a time that a node has handed out. Any other could be that of another program.
 func mintsUseOfferedTimes(f *fixture) {
 	var offered sync.Map
-	g := &gateway{edit: func(response []byte) []byte {
+	f.open(relaytest.Start(f.T, f.address(), relaytest.Observe(func(response []byte) {
 		if match := offeredTime.FindSubmatch(response); match != nil {
 			offered.Store(string(match[1]), true)
 		}
-		return response
-	}}
-	f.open(g.start(f.T, f.address()))
+	})))
 
 	for range 2 {
 		for _, sent := range f.expect(committed, f.mint(1).times(4)) {

@@ -17,6 +17,7 @@ import (
 
 	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/inprocess"
+	"github.com/posnet/posnet/internal/testkits/relaytest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/types"
 )
@@ -187,17 +188,17 @@ type wrongServer struct {
 }
 
 func (s *wrongServer) start() string {
-	g := &gateway{edit: func(message []byte) []byte {
+	g := &relaytest.Relay{Responses: func(message []byte) relaytest.Action {
 		if !bytes.Contains(message, []byte(s.marker)) || s.remaining.Add(-1) < 0 {
-			return message
+			return relaytest.Forward(message)
 		}
 
 		var parts struct{ Response, Records json.RawMessage }
 		_ = json.Unmarshal(message, &parts) // it is from a node, and has at most one of them
-		return s.wrong.edit(message, append(parts.Response, parts.Records...))
+		return relaytest.Forward(s.wrong.edit(message, append(parts.Response, parts.Records...)))
 	}}
 
-	return g.start(s.T, s.address())
+	return g.Start(s.T, s.address())
 }
 
 // callWithOneWrongMessage lets a client recover, or fail.

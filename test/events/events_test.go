@@ -15,6 +15,7 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/cli/wallet"
+	"github.com/posnet/posnet/internal/testkits/relaytest"
 	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/rpc/message"
 )
@@ -93,8 +94,11 @@ func TestStreamResumesWithinABlock(t *testing.T) {
 	address := serve(t, testchain.EventChain(3, message.MaxEvents), 1)
 
 	var isCut atomic.Bool
-	unreliable := proxy(t, address, func(frame []byte) bool {
-		return bytes.Contains(frame, []byte(`"more":true`)) && !isCut.Swap(true)
+	unreliable := relaytest.Start(t, address, func(frame []byte) relaytest.Action {
+		if bytes.Contains(frame, []byte(`"more":true`)) && !isCut.Swap(true) {
+			return relaytest.ForwardAndClose(frame)
+		}
+		return relaytest.Forward(frame)
 	})
 
 	for _, filter := range []message.EventFilter{

@@ -3,14 +3,11 @@ package events
 
 import (
 	"fmt"
-	"net/http"
-	"net/http/httptest"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
-	"github.com/gorilla/websocket"
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/client"
@@ -95,37 +92,6 @@ func readAll(t *testing.T, address string, f message.EventFilter) (events []mess
 			return events
 		}
 	}
-}
-
-// proxy passes frames between clients and a node. It closes a connection after a frame for which isLast is true.
-func proxy(t *testing.T, address string, isLast func(frame []byte) bool) string {
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		front, err := new(websocket.Upgrader).Upgrade(w, r, nil)
-		if err != nil {
-			return
-		}
-		defer front.Close()
-
-		back, _, err := websocket.DefaultDialer.Dial("ws://"+address+"/ws", nil)
-		if err != nil {
-			return
-		}
-
-		go func() {
-			defer back.Close()
-			for _, request, err := front.ReadMessage(); err == nil; _, request, err = front.ReadMessage() {
-				back.WriteMessage(websocket.TextMessage, request)
-			}
-		}()
-		for _, frame, err := back.ReadMessage(); err == nil; _, frame, err = back.ReadMessage() {
-			if front.WriteMessage(websocket.TextMessage, frame) != nil || isLast(frame) {
-				return
-			}
-		}
-	}))
-	t.Cleanup(server.Close)
-
-	return server.Listener.Addr().String()
 }
 
 // run runs a command, which reads the keys of the user.

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/posnet/posnet/internal/testkits/dialecttest"
 	"github.com/posnet/posnet/internal/testkits/inprocess"
+	"github.com/posnet/posnet/internal/testkits/relaytest"
 	"github.com/posnet/posnet/internal/testkits/topologytest"
 	"github.com/posnet/posnet/node/rpc/message"
 )
@@ -109,8 +109,8 @@ func TestReasonsAndWaits(t *testing.T) {
 	address := addresses(inprocess.Start(t, newDesign(t, 1), 0))
 
 	urls := map[string]string{}
-	for name, d := range dialecttest.All() {
-		urls[name] = d.Serve(t, address)
+	for name, d := range relaytest.Dialects() {
+		urls[name] = "http://" + relaytest.Start(t, address, d)
 	}
 	encoded, err := json.Marshal(urls)
 	check(t, err)

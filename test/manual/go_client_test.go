@@ -14,8 +14,8 @@ import (
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/manifest"
 	"github.com/posnet/posnet/internal/testkits/await"
-	"github.com/posnet/posnet/internal/testkits/dialecttest"
 	"github.com/posnet/posnet/internal/testkits/inprocess"
+	"github.com/posnet/posnet/internal/testkits/relaytest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/internal/testkits/topologytest"
 	"github.com/posnet/posnet/node/types"
@@ -203,17 +203,18 @@ func (p *goClientPage) crash(t *testing.T, order, lastFrame string) {
 	ctx, kill := context.WithCancel(t.Context())
 	defer kill()
 
-	intercept := dialecttest.Dialect(func(frame []byte) []byte {
+	intercept := func(frame []byte) relaytest.Action {
 		if bytes.Contains(frame, []byte(lastFrame)) {
 			kill()
 		}
 		if ctx.Err() != nil {
-			return nil
+			return relaytest.Drop()
 		}
-		return frame
-	})
+		return relaytest.Forward(frame)
+	}
 
-	url := dialecttest.Relay(t, p.address, intercept, intercept)
+	relay := &relaytest.Relay{Requests: intercept, Responses: intercept}
+	url := relay.Start(t, p.address)
 	if out, err := p.command(ctx, url, "./pay "+order+" label:"+order+" 5").CombinedOutput(); ctx.Err() == nil {
 		t.Fatalf("pay has ended before its crash: %v\n%s", err, out)
 	}

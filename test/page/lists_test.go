@@ -41,7 +41,7 @@ func (c *listedChain) serve(height int, oldest uint64) {
 
 	c.oldest = oldest
 	c.proxy.set(serveChain(c.t, c.Chain, oldest), nil)
-	c.proxy.disconnect()
+	c.proxy.Disconnect()
 }
 
 // links returns the links of the rows that each list must have, the newest first.
@@ -179,7 +179,7 @@ func TestPagingThroughBlocks(t *testing.T) {
 	other := testchain.New(testchain.Genesis(map[string]uint64{"alice": 2}))
 	other.AddUntil(141)
 	c.proxy.set(serveChain(t, other, 1), nil)
-	c.proxy.disconnect()
+	c.proxy.Disconnect()
 	p.awaitText("belongs to another chain")
 	p.awaitRows(nil)
 	p.turnPages("Newest", all[:25])

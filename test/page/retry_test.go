@@ -134,7 +134,7 @@ func (p *tab) show(x *proxy, view loadedView, fails func(request string) bool) {
 
 	p.must(`location.hash = "#/`+firstView.route+`"`, nil) // it may be open already
 	p.awaitText("What has happened")
-	x.disconnect()
+	x.Disconnect()
 	x.setFailures(fails)
 	p.visit("%s", view.route)
 }

@@ -119,7 +119,8 @@ func TestFastChain(t *testing.T) {
 		new MutationObserver(() => changes++).observe(document.querySelector(".height strong"), { characterData: true, childList: true, subtree: true });`, nil)
 	const first, last = 1001, 6000
 	for height := first; height <= last; height++ {
-		x.send(fmt.Sprintf(`{"topic":"winners","winner":{"height":%d,"round":0,"validator":"bob","key":"%064d","hash":"%064d","time":"2026-12-17T18:07:11.981233720Z","records":0}}`, height, 0, height))
+		x.Broadcast(fmt.Appendf(nil, `{"topic":"winners","winner":{"height":%d,"round":0,"validator":"bob","key":"%064d","hash":"%064d",`+
+			`"time":"2026-12-17T18:07:11.981233720Z","records":0}}`, height, 0, height))
 
 		// Responses wait behind the flood. If they wait too long, the page reconnects, and these blocks are lost.
 		if height%250 == 0 {
@@ -184,7 +185,7 @@ func TestReconnect(t *testing.T) {
 	}
 	other := inprocess.Start(t, design, 0)
 	x.set(other.Nodes[0].Addresses().API, nil)
-	x.disconnect()
+	x.Disconnect()
 	p.awaitText("classroom.*There is no block yet")
 	if p.must("return window.marker === true", &marked); marked {
 		t.Error("the page was not loaded again for another network")

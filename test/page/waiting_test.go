@@ -152,7 +152,7 @@ func TestRequestStopsWaitingWithTheConnection(t *testing.T) {
 	p.click("Send")
 	p.await("the request waits", `document.querySelector("button[aria-busy=true]")`)
 
-	x.disconnect()
+	x.Disconnect()
 	p.await("the view says that no response has come", `document.querySelector(".operation pre")`)
 	p.assert("the button is free", `!document.querySelector("button[aria-busy=true]")`)
 }

@@ -17,8 +17,8 @@ import (
 	"github.com/posnet/posnet/internal/cli/wallet"
 	"github.com/posnet/posnet/internal/manifest"
 	"github.com/posnet/posnet/internal/testkits/await"
-	"github.com/posnet/posnet/internal/testkits/dialecttest"
 	"github.com/posnet/posnet/internal/testkits/inprocess"
+	"github.com/posnet/posnet/internal/testkits/relaytest"
 	"github.com/posnet/posnet/internal/testkits/topologytest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -83,13 +83,13 @@ spec:
 	url := network.Nodes[0].Addresses().API
 
 	var isSubscribed atomic.Bool
-	hanging := dialecttest.Dialect(func(frame []byte) []byte {
+	hanging := relaytest.Start(t, url, func(frame []byte) relaytest.Action {
 		if isSubscribed.Load() {
-			return nil
+			return relaytest.Drop()
 		}
 		isSubscribed.Store(bytes.Contains(frame, []byte(`"topics"`)))
-		return frame
-	}).Serve(t, url)
+		return relaytest.Forward(frame)
+	})
 
 	t.Run("watch on a node that hangs", func(t *testing.T) {
 		t.Parallel()
