@@ -3,23 +3,21 @@ package main
 import (
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 )
 
 // An overlay with the configuration of the manual leaves no reference to an old name.
 func TestOverlayRenamesReferences(t *testing.T) {
 	enterRepository(t)
 
-	manual, err := os.ReadFile("docs/platforms.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+	configuration := manualtest.Read(t, "docs/platforms.md").First("yaml", "nameReference:")
 
 	dir := t.TempDir()
 	for name, text := range map[string]string{
-		"references.yaml":    regexp.MustCompile("nameReference:[^`]+").FindString(string(manual)),
+		"references.yaml":    configuration.Code,
 		"kustomization.yaml": "{nameSuffix: -new, resources: [objects.yaml], configurations: [references.yaml]}",
 		"objects.yaml": `apiVersion: posnet.dev/v1alpha1
 kind: PosNetwork

@@ -7,11 +7,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
-// code matches the parts of a page that are shown verbatim or not at all.
-var code = regexp.MustCompile("(?s)```.*?```|`[^`]*`|<!--.*?-->")
+// code matches the parts of the prose that are shown verbatim or not at all.
+var code = regexp.MustCompile("(?s)`[^`]*`|<!--.*?-->")
 
 func TestPageOfTheRealProgram(t *testing.T) {
 	suitetest.DependOnSources(t)
@@ -50,7 +51,7 @@ func TestPageOfTheRealProgram(t *testing.T) {
 		}
 	}
 
-	for line := range strings.Lines(code.ReplaceAllString(text, "")) {
+	for line := range strings.Lines(code.ReplaceAllString(manualtest.Parse(t, "the page", text).Prose(), "")) {
 		if strings.Contains(line, "--") {
 			t.Errorf("the site would show two hyphens as a dash: %s", line)
 		}

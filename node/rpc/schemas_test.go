@@ -13,6 +13,8 @@ import (
 	"testing"
 
 	"github.com/google/jsonschema-go/jsonschema"
+
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 )
 
 // schemaDocument has the schemas of a served document, read by another library than the one that wrote them.
@@ -89,16 +91,16 @@ var transcriptFrame = regexp.MustCompile(`(?m)^([<>←→]) (\{\n(?: .*\n)*\}|.*
 
 func transcriptFrames(t *testing.T) (frames [][]string) {
 	files, _ := filepath.Glob("testdata/*.txt")
-	for _, file := range append(files, "../../docs/api.md") {
+	for _, file := range files {
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if filepath.Ext(file) == ".md" { // its other examples are shortened
-			text = bytes.Join(regexp.MustCompile("(?s)```exchange.*?```").FindAll(text, -1), nil)
-		}
-
 		frames = append(frames, transcriptFrame.FindAllStringSubmatch(string(text), -1)...)
+	}
+
+	for _, block := range manualtest.Read(t, "../../docs/api.md").Blocks("exchange", "") { // its other examples are shortened
+		frames = append(frames, transcriptFrame.FindAllStringSubmatch(block.Code, -1)...)
 	}
 
 	return frames

@@ -14,10 +14,10 @@ import (
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/hack/cluster"
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 )
 
 var (
-	dockerRunBlock = regexp.MustCompile("(?s)```sh\n(docker run .*?)```")
 	documentedName = regexp.MustCompile(`posnet/posnet:[0-9]+\.[0-9]+\.[0-9]+`)
 	publishedPorts = regexp.MustCompile(`127\.0\.0\.1:9000-9003:9000-9003`)
 )
@@ -44,18 +44,13 @@ func TestDocker(t *testing.T) {
 }
 
 func testDockerRun(t *testing.T, host *cluster.Host, image cluster.Image, sample string) {
-	text, err := os.ReadFile(host.SourcePath("docs/local-networks.md"))
-	must(t, err)
-	block := dockerRunBlock.FindSubmatch(text)
-	if block == nil {
-		t.Fatal("docs/local-networks.md has no docker run command")
-	}
+	block := manualtest.Read(t, host.SourcePath("docs/local-networks.md")).First("sh", "docker run ")
 	dir := t.TempDir()
 	user := giveToOrdinaryUser(t, dir)
 	manifest := filepath.Join(dir, "posnet.yaml")
 	must(t, os.WriteFile(manifest, []byte(sample), 0o644))
 
-	command := withTestImage(string(block[1]), image)
+	command := withTestImage(block.Code, image)
 	command = strings.ReplaceAll(command, "-it --name posnet", "--detach --name "+containerName)
 	command = strings.ReplaceAll(command, "$(id -u):$(id -g)", user)
 

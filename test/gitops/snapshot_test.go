@@ -2,8 +2,6 @@ package gitops_test
 
 import (
 	"fmt"
-	"os"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -15,16 +13,17 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 )
 
 // readSnapshot returns the PosSnapshot of the manual's recipe.
 func readSnapshot(t *testing.T, namespace string) *unstructured.Unstructured {
 	t.Helper()
-	page, err := os.ReadFile(root + "docs/reset.md")
-	check(t, err)
 
-	block := regexp.MustCompile("apiVersion: .*\nkind: PosSnapshot\n[^`]*").Find(page)
-	recipe, err := utils.ReadObject(strings.NewReader(string(block)))
+	blocks := manualtest.Read(t, root+"docs/reset.md").Select("PosSnapshot", func(b manualtest.Block) bool {
+		return strings.Contains(b.Code, "\nkind: PosSnapshot\n")
+	})
+	recipe, err := utils.ReadObject(strings.NewReader(blocks[0].Code))
 	check(t, err)
 	recipe.SetNamespace(namespace)
 

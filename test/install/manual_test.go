@@ -7,13 +7,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 )
 
-var (
-	codeBlock    = regexp.MustCompile("(?s)```.*?```")
-	markdownLink = regexp.MustCompile(`\]\(([^)#]+)`)
-	shellBlock   = regexp.MustCompile("```sh\n([^`]+)```")
-)
+var markdownLink = regexp.MustCompile(`\]\(([^)#]+)`)
 
 // followLinks opens all that a reader reaches from an installed README. test/manual checks the anchors.
 func followLinks(t *testing.T, readme string) {
@@ -21,7 +19,7 @@ func followLinks(t *testing.T, readme string) {
 
 	pages := []string{readme}
 	for i := 0; i < len(pages); i++ {
-		for _, match := range markdownLink.FindAllStringSubmatch(codeBlock.ReplaceAllString(readFile(t, pages[i]), ""), -1) {
+		for _, match := range markdownLink.FindAllStringSubmatch(manualtest.Read(t, pages[i]).Prose(), -1) {
 			link := match[1]
 			if isOtherSite := strings.Contains(link, "://") && !strings.Contains(link, "/posnet/posnet"); isOtherSite {
 				continue
@@ -48,9 +46,9 @@ func followLinks(t *testing.T, readme string) {
 func (s shell) runReadme(t *testing.T, readme string) {
 	t.Helper()
 
-	blocks := shellBlock.FindAllStringSubmatch(readFile(t, readme), -1)
-	up := strings.TrimSpace(blocks[0][1]) + " --api-port 0 --p2p-port 0 --metrics-port 0"
+	blocks := manualtest.Read(t, readme).Blocks("sh", "")
+	up := strings.TrimSpace(blocks[0].Code) + " --api-port 0 --p2p-port 0 --metrics-port 0"
 
 	s.dir = filepath.Dir(readme)
-	s.mustRun(t, append(strings.Fields(up), "--", "/bin/sh", "-ec", blocks[1][1])...)
+	s.mustRun(t, append(strings.Fields(up), "--", "/bin/sh", "-ec", blocks[1].Code)...)
 }

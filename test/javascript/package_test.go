@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/internal/testkits/inprocess"
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
@@ -72,8 +73,7 @@ func TestReadme(t *testing.T) {
 	t.Parallel()
 	dir := newDirectory(t)
 
-	_, program, _ := strings.Cut(read(t, project, "node_modules/posnet-client/README.md"), "```js\n")
-	program, _, _ = strings.Cut(program, "```")
+	program := manualtest.Read(t, project+"/node_modules/posnet-client/README.md").First("js", "").Code
 	before, after, found := strings.Cut(program, "localhost:9000,localhost:9001")
 	if !found {
 		t.Fatalf("the README's program has other addresses:\n%s", program)

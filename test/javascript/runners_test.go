@@ -12,6 +12,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 	"github.com/posnet/posnet/internal/testkits/programtest"
 )
 
@@ -118,14 +119,9 @@ func guideExample(t *testing.T, name string) string {
 	t.Helper()
 
 	pages := read(t, "../../docs/test-in-javascript.md") + read(t, "../../docs/test-your-app.md")
+	isNamed := func(b manualtest.Block) bool { return b.Language == "js" && b.File() == name }
 
-	_, rest, isFound := strings.Cut(pages, "`"+name+"`:\n\n```js\n")
-	if !isFound {
-		t.Fatalf("the guide has no file %s", name)
-	}
-
-	program, _, _ := strings.Cut(rest, "```")
-	return program
+	return manualtest.Parse(t, "the guide", pages).Select("file "+name, isNamed)[0].Code
 }
 
 func TestManualSharedNetwork(t *testing.T) {
@@ -180,12 +176,9 @@ func TestManualEvents(t *testing.T) {
 	dir := newDirectory(t)
 	check(t, installProgram())
 
-	_, example, _ := strings.Cut(read(t, "../../docs/build.md"), "```js\n")
-	program, rest, _ := strings.Cut(example, "```")
-	write(t, dir, "events.mjs", program)
-
-	_, want, _ := strings.Cut(rest, "$ node events.mjs\n")
-	want, _, _ = strings.Cut(want, "```")
+	page := manualtest.Read(t, "../../docs/build.md")
+	write(t, dir, "events.mjs", page.First("js", "").Code)
+	want := page.First("console", "$ node events.mjs\n").Transcript()[0].Shown
 
 	if got := mustRun(t, dir, nil, "node", "events.mjs"); want == "" || got != want {
 		t.Errorf("the program prints %q, but the page shows %q", got, want)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/inprocess"
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/posnettest"
 )
@@ -45,9 +46,7 @@ func testShopTranscript(t *testing.T, dir string) {
 	}
 	check(t, installProgram())
 
-	_, transcript, _ := strings.Cut(read(t, "../../docs/build.md"), "```console\n$ curl ")
-	transcript, _, _ = strings.Cut(transcript, "```")
-	steps := strings.Split("curl "+transcript, "$ ")
+	transcript := manualtest.Read(t, "../../docs/build.md").First("console", "$ curl ")
 
 	node := addresses(inprocess.Start(t, newDesign(t, 1), 0))
 	env := []string{"POSNET_URL=" + node}
@@ -55,33 +54,32 @@ func testShopTranscript(t *testing.T, dir string) {
 
 	// The first response has the values that the reader fills in.
 	var order struct{ Reference, Account string }
-	shownReference := regexp.MustCompile(`order-\w+`).FindString(transcript)
+	shownReference := regexp.MustCompile(`order-\w+`).FindString(transcript.Code)
 	fill := func(text string) string {
 		return strings.NewReplacer("localhost:8080", address, shownReference, order.Reference, "ACCOUNT", order.Account).
 			Replace(text)
 	}
 
-	for i, step := range steps {
-		command, want, _ := strings.Cut(step, "\n")
-		command = strings.Replace(fill(command), "curl ", "curl --silent ", 1)
+	for i, step := range transcript.Transcript() {
+		command := strings.Replace(fill(step.Line), "curl ", "curl --silent ", 1)
 
 		got := mustRun(t, dir, env, "sh", "-c", command)
 		if i == 0 {
 			check(t, json.Unmarshal([]byte(got), &order))
 		}
-		if start, isShortened := strings.CutSuffix(want, "…\n"); isShortened {
+		if start, isShortened := strings.CutSuffix(step.Shown, "…\n"); isShortened {
 			if !strings.HasPrefix(got, start) {
-				t.Fatalf("%s prints %q, but the page shows %q", command, got, want)
+				t.Fatalf("%s prints %q, but the page shows %q", command, got, step.Shown)
 			}
 			continue
 		}
-		if got == fill(want) {
+		if got == fill(step.Shown) {
 			continue
 		}
 
 		await.NoError(t, command, func() error { // the shop books a payment shortly after its block
-			if got, err := run(dir, env, "sh", "-c", command); got != fill(want) {
-				return fmt.Errorf("got %q, %v, but the page shows %q", got, err, fill(want))
+			if got, err := run(dir, env, "sh", "-c", command); got != fill(step.Shown) {
+				return fmt.Errorf("got %q, %v, but the page shows %q", got, err, fill(step.Shown))
 			}
 			return nil
 		})

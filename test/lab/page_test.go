@@ -8,21 +8,19 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
-var (
-	example     = regexp.MustCompile("```sh\n(posnet [^`]+)```\n\n(?:.*\n\n```powershell\n.*\n```\n\n)?```text\n([^`]+)```")
-	requestFile = regexp.MustCompile("```json\n([^`]+)```")
-	arrivalTime = regexp.MustCompile(`"t": [0-9.]+`)
-)
+var arrivalTime = regexp.MustCompile(`"t": [0-9.]+`)
 
 // TestPage runs the commands of docs/lab.md, and compares their output. Only the port and the span differ.
 func TestPage(t *testing.T) {
 	t.Parallel()
 
-	page := strings.ReplaceAll(read(t, "../../docs/lab.md"), " 10s ", " "+spanSeconds+"s ")
-	examples := example.FindAllStringSubmatch(page, -1)
+	text := strings.ReplaceAll(read(t, "../../docs/lab.md"), " 10s ", " "+spanSeconds+"s ")
+	page := manualtest.Parse(t, "lab.md", text)
+	examples, request := page.Examples("posnet "), page.First("json", "")
 	if len(examples) != 4 {
 		t.Fatalf("the page has %d examples, and this test runs 4", len(examples))
 	}
@@ -31,10 +29,10 @@ func TestPage(t *testing.T) {
 		t.Parallel()
 
 		file := filepath.Join(t.TempDir(), "mint.json")
-		if err := os.WriteFile(file, []byte(requestFile.FindStringSubmatch(page)[1]), 0o600); err != nil {
+		if err := os.WriteFile(file, []byte(request.Code), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		examples[0][1] = strings.Replace(examples[0][1], "mint.json", file, 1)
+		examples[0].Script = strings.Replace(examples[0].Script, "mint.json", file, 1)
 
 		runExample(t, examples[0], startPython(t, "solution.py", nil), 0)
 	})
@@ -57,28 +55,33 @@ func TestPage(t *testing.T) {
 		handIn(t, dir, "张伟", patch{"received - sent", "received"})
 
 		port := freePort(t)
-		args := strings.Fields(strings.NewReplacer(`"`, "", "python3", python(t)).Replace(examples[3][1]))[1:]
+		args := argumentsOf(t, examples[3])
 		args = slices.Concat(args[:2], []string{"ws://127.0.0.1:" + port + "/ws", patient}, args[2:], []string{"--port=" + port})
 
 		out, errs, _ := posnetIn(t, dir, args...)
-		compareOutput(t, errs+out, examples[3][2])
+		compareOutput(t, errs+out, examples[3].Shown)
 	})
 }
 
-// runExample runs a match of example. In its output, "…" stands for any lines.
-func runExample(t *testing.T, match []string, url string, wantCode int) {
-	commands := strings.ReplaceAll(match[1], "ws://localhost:9000/ws", url)
+// argumentsOf returns the arguments of an example with one command.
+func argumentsOf(t *testing.T, example manualtest.Example) []string {
+	return manualtest.Words(t, strings.ReplaceAll(example.Script, "python3", python(t)))[1:]
+}
+
+// runExample runs each command of an example. In its output, "…" stands for any lines.
+func runExample(t *testing.T, example manualtest.Example, url string, wantCode int) {
+	commands := strings.ReplaceAll(example.Script, "ws://localhost:9000/ws", url)
 
 	var got string
 	for line := range strings.Lines(commands) {
-		out, errs, code := posnet(t, append(strings.Fields(line)[1:], patient)...)
+		out, errs, code := posnet(t, append(manualtest.Words(t, line)[1:], patient)...)
 		if code != wantCode {
 			t.Errorf("exit code %d of %s%s", code, line, errs)
 		}
 		got += out
 	}
 
-	compareOutput(t, got, match[2])
+	compareOutput(t, got, example.Shown)
 }
 
 func compareOutput(t *testing.T, got, shown string) {

@@ -15,6 +15,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/posnet/posnet/internal/cli/testreport"
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/posnettest"
 )
@@ -273,7 +274,7 @@ func TestSecondPage(t *testing.T) {
 	suitetest.FullOnly(t, slowReason)
 	t.Parallel()
 
-	examples := example.FindAllStringSubmatch(read(t, "../../docs/lab2.md"), -1)
+	examples := manualtest.Read(t, "../../docs/lab2.md").Examples("posnet ")
 	if len(examples) != 3 {
 		t.Fatalf("the page has %d examples, and this test runs 3", len(examples))
 	}
@@ -289,9 +290,9 @@ func TestSecondPage(t *testing.T) {
 		t.Run(fmt.Sprint("example ", i+1), func(t *testing.T) {
 			t.Parallel()
 
-			args := strings.Fields(strings.NewReplacer(`"`, "", "python3", python(t)).Replace(examples[i][1]))[1:]
+			args := argumentsOf(t, examples[i])
 			out, _, _ := posnetIn(t, filepath.Join(dir, subdir), args...)
-			compareOutput(t, out, examples[i][2])
+			compareOutput(t, out, examples[i].Shown)
 		})
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
@@ -28,15 +29,9 @@ func TestArchitecturePaths(t *testing.T) {
 func checkPaths(t *testing.T, page string) {
 	t.Helper()
 
-	parts := strings.Split(readText(t, repositoryDir+page), "```")
-	var prose string
-	for i, part := range parts {
-		if i%2 == 0 {
-			prose += part
-			continue
-		}
-
-		for _, path := range regexp.MustCompile(`\w+(/\w+)+`).FindAllString(part, -1) {
+	prose, diagrams := manualtest.Read(t, repositoryDir+page).Split()
+	for _, diagram := range diagrams {
+		for _, path := range regexp.MustCompile(`\w+(/\w+)+`).FindAllString(diagram.Code, -1) {
 			if _, err := os.Stat(filepath.Join(repositoryDir, path)); err != nil {
 				t.Errorf("a diagram in %s names a missing path: %v", page, err)
 			}

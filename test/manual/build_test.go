@@ -10,15 +10,17 @@ import (
 
 	"github.com/posnet/posnet/internal/manifest"
 	"github.com/posnet/posnet/internal/testkits/inprocess"
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/internal/testkits/topologytest"
 )
 
-var (
-	goBlock = regexp.MustCompile("(?s)```go\n(.*?)```")
-	// goTranscript matches a block of commands that run Go programs, with their output.
-	goTranscript = regexp.MustCompile("```console\n\\$ ([^`]*go run [^`]*)```")
-)
+// goTranscripts returns the blocks of commands that run Go programs, with their output.
+func goTranscripts(page *manualtest.Page) []manualtest.Block {
+	return page.Select("transcript with go run", func(b manualtest.Block) bool {
+		return b.Language == "console" && strings.Contains(b.Code, "go run ")
+	})
+}
 
 // TestGoApplications runs the poll and the notary of build.md. The other programs are tested in test/page,
 // test/javascript and examples/python.
@@ -26,13 +28,9 @@ func TestGoApplications(t *testing.T) {
 	t.Parallel()
 	suitetest.DependOnSources(t)
 
-	text, err := os.ReadFile(docsDir + "build.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	program := goBlock.FindStringSubmatch(string(text))
-	transcripts := goTranscript.FindAllStringSubmatch(string(text), -1)
-	if program == nil || len(transcripts) < 2 {
+	page := manualtest.Read(t, docsDir+"build.md")
+	program, transcripts := page.First("go", ""), goTranscripts(page)
+	if len(transcripts) < 2 {
 		t.Fatal("build.md lacks the poll or the notary")
 	}
 
@@ -46,7 +44,7 @@ func TestGoApplications(t *testing.T) {
 
 	dir := t.TempDir()
 	poll := filepath.Join(dir, "poll.go")
-	os.WriteFile(poll, []byte(program[1]), 0o600)
+	os.WriteFile(poll, []byte(program.Code), 0o600)
 	for _, source := range []string{poll, repositoryDir + "examples/notary"} {
 		if out, err := exec.Command("go", "build", "-o", dir, source).CombinedOutput(); err != nil {
 			t.Fatalf("%s: %v\n%s", source, err, out)
@@ -56,16 +54,14 @@ func TestGoApplications(t *testing.T) {
 	commands := strings.NewReplacer("go run poll.go", "./poll", "go run ./examples/notary", "./notary", "ID", id)
 	placeholders := strings.NewReplacer("ID", id, "HEIGHT", `\d+`, "TIME", `\S+`)
 	for _, transcript := range transcripts {
-		for step := range strings.SplitSeq(transcript[1], "$ ") {
-			line, want, _ := strings.Cut(step, "\n")
-
-			cmd := exec.CommandContext(t.Context(), "sh", "-c", commands.Replace(line)+" || echo exit status $?")
+		for _, step := range transcript.Transcript() {
+			cmd := exec.CommandContext(t.Context(), "sh", "-c", commands.Replace(step.Line)+" || echo exit status $?")
 			cmd.Dir = dir
 			cmd.Env = append(os.Environ(), "POSNET_URL="+address)
 
 			out, err := cmd.CombinedOutput()
-			if !regexp.MustCompile("^" + placeholders.Replace(regexp.QuoteMeta(want)) + "$").Match(out) {
-				t.Fatalf("%s prints %q, %v; want %q", line, out, err, want)
+			if !regexp.MustCompile("^" + placeholders.Replace(regexp.QuoteMeta(step.Shown)) + "$").Match(out) {
+				t.Fatalf("%s prints %q, %v; want %q", step.Line, out, err, step.Shown)
 			}
 		}
 	}

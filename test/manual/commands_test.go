@@ -12,65 +12,9 @@ import (
 
 	"github.com/posnet/posnet/config/samples"
 	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 	"github.com/posnet/posnet/internal/testkits/programtest"
 )
-
-var (
-	posnetLine = regexp.MustCompile(`(?m)^(?:make posnet && )?(?:bin/)?posnet (.+?)(?:\s+#.*)?$`)
-	shellWord  = regexp.MustCompile(`'[^']*'|"[^"]*"|\S+`)
-)
-
-// blockOrHeading matches a code block with its language and its content, or the start of a heading.
-var blockOrHeading = regexp.MustCompile("(?ms)^ *```(\\w*)\n(.*?)```|^#")
-
-// documentedCommand is a posnet command of a page.
-type documentedCommand struct {
-	line  string // without "posnet"
-	shown string // its output, if the page has it
-}
-
-// readCommands returns the commands of a page.
-func readCommands(t *testing.T, page string) []documentedCommand {
-	t.Helper()
-
-	return parseCommands(readText(t, page))
-}
-
-// parseCommands returns the commands of a text. In a console block, the output follows each "$ posnet". After an sh
-// block, the next block of the section is the output of the last command, if it is a text block.
-func parseCommands(text string) (commands []documentedCommand) {
-	followsCommand := false
-	for _, block := range blockOrHeading.FindAllStringSubmatch(text, -1) {
-		language, content := block[1], block[2]
-
-		switch {
-		case language == "console" && strings.HasPrefix(content, "$ posnet "): // others may need a second program
-			commands = append(commands, parseTranscript(content)...)
-		case language == "sh":
-			for _, line := range words(posnetLine, content) {
-				commands = append(commands, documentedCommand{line: line})
-			}
-		case language == "text" && followsCommand:
-			commands[len(commands)-1].shown = content
-		}
-
-		followsCommand = language == "sh" && posnetLine.MatchString(content)
-	}
-
-	return commands
-}
-
-// parseTranscript returns the posnet commands of a console block.
-func parseTranscript(content string) (commands []documentedCommand) {
-	for _, entry := range strings.Split("\n"+content, "\n$ ")[1:] {
-		typed, shown, _ := strings.Cut(entry, "\n")
-		if line := posnetLine.FindStringSubmatch(typed); line != nil {
-			commands = append(commands, documentedCommand{line: line[1], shown: shown})
-		}
-	}
-
-	return commands
-}
 
 // TestCommands runs the posnet commands of the README and of the first pages in their order, in a directory
 // that has only the samples, and checks what they print. A network that would occupy the terminal runs in the
@@ -90,7 +34,7 @@ func TestCommands(t *testing.T) {
 			if err := os.CopyFS(filepath.Join(dir, "config", "samples"), samples.Files); err != nil {
 				t.Fatal(err)
 			}
-			runPage(t, page, readCommands(t, docsDir+page), dir, least)
+			runPage(t, page, manualtest.Read(t, docsDir+page).PosnetCommands(), dir, least)
 		})
 	}
 }
@@ -104,17 +48,13 @@ func TestTroubleshootingCommands(t *testing.T) {
 	s.execute("up")
 	s.execute("send --from dev0 --to dev1 1")
 
-	commands := readCommands(t, docsDir+"troubleshooting.md")
-	if len(commands) == 0 {
-		t.Error("troubleshooting.md has no commands")
-	}
-	for _, c := range commands {
-		checkOutput(t, c, s.execute(c.line))
+	for _, c := range manualtest.Read(t, docsDir+"troubleshooting.md").PosnetCommands() {
+		checkOutput(t, c, s.execute(c.Line))
 	}
 }
 
 // runPage runs the commands of a page, which must have at least so many.
-func runPage(t *testing.T, page string, commands []documentedCommand, dir string, least int) {
+func runPage(t *testing.T, page string, commands []manualtest.Command, dir string, least int) {
 	t.Helper()
 
 	if len(commands) < least {
@@ -125,12 +65,12 @@ func runPage(t *testing.T, page string, commands []documentedCommand, dir string
 	defer s.stopNetwork()
 
 	for _, c := range commands {
-		if !laggingQuery.MatchString(c.line) {
-			checkOutput(t, c, s.execute(c.line))
+		if !laggingQuery.MatchString(c.Line) {
+			checkOutput(t, c, s.execute(c.Line))
 			continue
 		}
 
-		await.NoError(t, "the output in "+page, func() error { return compareOutput(c, s.execute(c.line)) })
+		await.NoError(t, "the output in "+page, func() error { return compareOutput(c, s.execute(c.Line)) })
 	}
 }
 
@@ -148,12 +88,7 @@ type shell struct {
 // execute runs a command of a page, and returns its output.
 func (s *shell) execute(line string) string {
 	s.t.Helper()
-	args := shellWord.FindAllString(line, -1)
-	for i := range args {
-		if quote := args[i][:1]; quote == "'" || quote == `"` {
-			args[i] = strings.Trim(args[i], quote)
-		}
-	}
+	args := manualtest.Words(s.t, line)
 
 	switch args[0] {
 	case "load":

@@ -11,11 +11,11 @@ import (
 	"github.com/posnet/posnet/internal/manifest"
 	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/inprocess"
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 	"github.com/posnet/posnet/internal/testkits/topologytest"
 )
 
 var (
-	consoleDialogue = regexp.MustCompile("(?s)```console\n\\$ nc localhost 9090\n(.*?)```")
 	// typedLine matches a prompt, and the number that the user types.
 	typedLine = regexp.MustCompile(`^(Enter .*:)(\d+)$`)
 	// omission matches a shortened key, or text that a page leaves out.
@@ -26,10 +26,7 @@ var (
 func TestLineConsole(t *testing.T) {
 	t.Parallel()
 
-	dialogue := consoleDialogue.FindStringSubmatch(readText(t, docsDir+"local-networks.md"))
-	if dialogue == nil {
-		t.Fatal("local-networks.md has no dialogue with nc")
-	}
+	dialogue := manualtest.Read(t, docsDir+"local-networks.md").First("console", "$ nc localhost 9090\n").Transcript()[0]
 
 	classroom, err := manifest.Load(repositoryDir + "config/samples/classroom.yaml")
 	if err != nil {
@@ -43,7 +40,7 @@ func TestLineConsole(t *testing.T) {
 	defer conn.Close()
 	conn.SetDeadline(time.Now().Add(await.Timeout))
 
-	playDialogue(t, dialogue[1], conn, conn)
+	playDialogue(t, dialogue.Shown, conn, conn)
 }
 
 // playDialogue types the numbers of a dialogue with the console, and waits for its other text.

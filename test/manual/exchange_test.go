@@ -13,26 +13,18 @@ import (
 	"github.com/gorilla/websocket"
 
 	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
 )
 
-// exchangeBlock matches a fenced block of requests (→) and responses (←).
-var exchangeBlock = regexp.MustCompile("(?s)```exchange\n(.*?)```\n")
-
-// TestExchanges sends the requests of api.md to a network. The responses must have the same fields,
+// TestExchanges sends the requests (→) of api.md to a network. The responses (←) must have the same fields,
 // types and messages as in the document. Numbers, hashes, keys and times may differ.
 func TestExchanges(t *testing.T) {
-	raw, err := os.ReadFile(docsDir + "api.md")
-	if err != nil {
-		t.Fatal(err)
-	}
 	x := &exchanger{t: t, conn: dial(t, startNetwork(t)), current: map[string]string{}}
-	updated := exchangeBlock.ReplaceAllStringFunc(string(raw), func(block string) string {
-		return "```exchange\n" + x.run(exchangeBlock.FindStringSubmatch(block)[1]) + "```\n"
-	})
+	updated := manualtest.Read(t, docsDir+"api.md").Rewrite("exchange", func(b manualtest.Block) string { return x.run(b.Code) })
 	if x.count < 25 {
 		t.Errorf("api.md has %d exchanges, want at least 25", x.count)
 	}

@@ -7,7 +7,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -15,20 +14,19 @@ import (
 	"github.com/posnet/posnet/internal/manifest"
 	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/inprocess"
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 	"github.com/posnet/posnet/internal/testkits/relaytest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/internal/testkits/topologytest"
 	"github.com/posnet/posnet/node/types"
 )
 
-// savedGoFile matches the name and the code of a file that a page tells its reader to save.
-var savedGoFile = regexp.MustCompile("(?s)as `(\\w+\\.go)`:\n\n```go\n(.*?)```")
-
 // goClientPage has the compiled programs of go-client.md, and a network for them.
 type goClientPage struct {
-	text, dir string
-	address   string // of a node
-	network   *client.Network
+	*manualtest.Page
+	dir     string
+	address string // of a node
+	network *client.Network
 }
 
 // TestGoClient follows go-client.md. The steps build on each other, as those of the page do.
@@ -39,8 +37,7 @@ func TestGoClient(t *testing.T) {
 	p := openGoClientPage(t)
 	p.runTranscript(t)
 
-	_, shown, _ := strings.Cut(p.text, "```text\n")
-	shown, _, _ = strings.Cut(shown, "\n")
+	shown, _, _ := strings.Cut(p.First("text", "").Code, "\n")
 	p.expectNextIncome(t, shown)
 
 	p.pay(t, "order-18", "label:shop")
@@ -88,10 +85,10 @@ func mustSucceed(t *testing.T, err error) {
 }
 
 func openGoClientPage(t *testing.T) *goClientPage {
-	p := &goClientPage{text: readText(t, docsDir+"go-client.md"), dir: t.TempDir()}
+	p := &goClientPage{Page: manualtest.Read(t, docsDir+"go-client.md"), dir: t.TempDir()}
 
-	for _, file := range savedGoFile.FindAllStringSubmatch(p.text, -1) {
-		mustSucceed(t, os.WriteFile(filepath.Join(p.dir, file[1]), []byte(file[2]), 0o600))
+	for _, file := range p.Files("go") {
+		mustSucceed(t, os.WriteFile(filepath.Join(p.dir, file.File()), []byte(file.Code), 0o600))
 	}
 	for _, program := range []string{"pay.go", "income.go"} {
 		build := exec.Command("go", "build", "-o", p.dir, filepath.Join(p.dir, program), filepath.Join(p.dir, "store.go"))
@@ -121,18 +118,12 @@ func (p *goClientPage) command(ctx context.Context, url, line string) *exec.Cmd 
 }
 
 func (p *goClientPage) runTranscript(t *testing.T) {
-	transcript := goTranscript.FindStringSubmatch(p.text)
-	if transcript == nil {
-		t.Fatal("the page does not run pay.go")
-	}
 	programs := strings.NewReplacer("go run pay.go store.go", "./pay", "posnet ", buildPosnet(t)+" ")
 
-	for step := range strings.SplitSeq(transcript[1], "$ ") {
-		line, shown, _ := strings.Cut(step, "\n")
-
-		out, err := p.command(t.Context(), p.address, programs.Replace(line)).CombinedOutput()
-		if err != nil || !matchesShown(shown, withoutTransientNotes(string(out))) {
-			t.Fatalf("%s prints %q, %v; but the page shows %q", line, out, err, shown)
+	for _, step := range goTranscripts(p.Page)[0].Transcript() {
+		out, err := p.command(t.Context(), p.address, programs.Replace(step.Line)).CombinedOutput()
+		if err != nil || !matchesShown(step.Shown, withoutTransientNotes(string(out))) {
+			t.Fatalf("%s prints %q, %v; but the page shows %q", step.Line, out, err, step.Shown)
 		}
 	}
 	p.expectBalance(t, "shop", 30)

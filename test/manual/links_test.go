@@ -8,13 +8,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 )
 
 // repositoryURL is the prefix of links in files that are also read outside of the repository.
 const repositoryURL = "https://github.com/posnet/posnet/blob/main/"
 
 var (
-	codeBlock    = regexp.MustCompile("(?s)```.*?```")
 	markdownLink = regexp.MustCompile(`\]\(([^)]+)\)`)
 	heading      = regexp.MustCompile(`(?m)^#+ (.+)$`)
 	punctuation  = regexp.MustCompile(`[^\pL\pN _-]`)
@@ -26,7 +27,7 @@ var (
 // TestLinks checks that the links of all Markdown files lead to files and headings that exist.
 func TestLinks(t *testing.T) {
 	for _, page := range repositoryFiles(t, ".md") {
-		for _, link := range words(markdownLink, codeBlock.ReplaceAllString(readText(t, page), "")) {
+		for _, link := range words(markdownLink, manualtest.Read(t, page).Prose()) {
 			target, anchor, _ := strings.Cut(link, "#")
 
 			switch path, isOwn := strings.CutPrefix(target, repositoryURL); {
@@ -75,7 +76,7 @@ func checkTarget(t *testing.T, file, anchor string) error {
 	// A comment in a code block looks like a heading. Repeated headings are numbered.
 	var anchors []string
 	seen := map[string]int{}
-	for _, title := range words(heading, codeBlock.ReplaceAllString(readText(t, file), "")) {
+	for _, title := range words(heading, manualtest.Read(t, file).Prose()) {
 		name := anchorOf(title)
 		anchors = append(anchors, strings.TrimSuffix(fmt.Sprintf("%s-%d", name, seen[name]), "-0"))
 		seen[name]++

@@ -7,10 +7,11 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 )
 
 var (
-	textBlock = regexp.MustCompile("(?s)```text\n(.*?)```")
 	// symptomCell matches the first cell of a table row.
 	symptomCell = regexp.MustCompile(`(?m)^\| ([^|]+) \|`)
 	codeSpan    = regexp.MustCompile("`([^`]+)`")
@@ -24,17 +25,12 @@ var (
 func TestQuotedMessages(t *testing.T) {
 	t.Parallel()
 
-	troubleshooting := readText(t, docsDir+"troubleshooting.md")
-	symptoms := strings.Join(words(symptomCell, troubleshooting), "\n")
-	quotes := map[string][]string{
-		"troubleshooting.md": append(words(codeSpan, symptoms), words(textBlock, troubleshooting)...),
-		"verify.md":          words(textBlock, readText(t, docsDir+"verify.md")),
-	}
+	symptoms := strings.Join(words(symptomCell, readText(t, docsDir+"troubleshooting.md")), "\n")
 	printed := programStrings(t)
 
-	for page, texts := range quotes {
-		if len(texts) == 0 {
-			t.Errorf("%s quotes no messages", page)
+	for page, texts := range map[string][]string{"troubleshooting.md": words(codeSpan, symptoms), "verify.md": nil} {
+		for _, block := range manualtest.Read(t, docsDir+page).Blocks("text", "") {
+			texts = append(texts, block.Code)
 		}
 
 		for _, text := range texts {

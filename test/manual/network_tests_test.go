@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 	"github.com/posnet/posnet/internal/testkits/programtest"
 )
 
@@ -24,18 +25,19 @@ var (
 func TestNetworkTestCommands(t *testing.T) {
 	t.Parallel()
 
-	examples, commands := words(yamlBlock, readText(t, networkTestsPage)), readCommands(t, networkTestsPage)
-	if len(examples) == 0 || len(commands) < 5 {
-		t.Fatalf("%s lacks tests or commands", networkTestsPage)
+	page := manualtest.Read(t, networkTestsPage)
+	commands := page.PosnetCommands()
+	if len(commands) < 5 {
+		t.Fatalf("%s lacks commands", networkTestsPage)
 	}
 
 	s := &shell{t: t, program: buildPosnet(t), dir: t.TempDir()}
-	for _, example := range examples {
-		s.saveTest(example)
+	for _, example := range page.Blocks("yaml", manifestStart) {
+		s.saveTest(example.Code)
 	}
 
 	for _, c := range commands {
-		checkOutput(t, c, s.execute(c.line))
+		checkOutput(t, c, s.execute(c.Line))
 	}
 
 	for file, want := range map[string]string{"report.html": "no quorum", "report.xml": `<property name="replay"`} {
@@ -56,29 +58,29 @@ func TestRegions(t *testing.T) {
 }
 
 // runExperiments runs the commands of a page. A seed determines each number, so the tables must be exact.
-func runExperiments(t *testing.T, page string) {
+func runExperiments(t *testing.T, path string) {
 	t.Helper()
 
-	text := strings.ReplaceAll(readText(t, page), " \\\n   ", "")
+	page := manualtest.Parse(t, path, strings.ReplaceAll(readText(t, path), " \\\n   ", ""))
 	s := &shell{t: t, program: buildPosnet(t), dir: t.TempDir()}
-	for _, example := range words(yamlBlock, text) {
-		s.saveTest(example)
+	for _, example := range page.Blocks("yaml", manifestStart) {
+		s.saveTest(example.Code)
 	}
 
-	commands := parseCommands(text)
+	commands := page.PosnetCommands()
 	if len(commands) < 3 {
-		t.Fatalf("%s lacks commands", page)
+		t.Fatalf("%s lacks commands", path)
 	}
 
 	for _, c := range commands {
-		if !strings.Contains(c.line, "--simulate") {
+		if !strings.Contains(c.Line, "--simulate") {
 			continue // processes take minutes, and their numbers vary
 		}
 
-		output := s.execute(c.line)
-		for line := range strings.Lines(c.shown) {
+		output := s.execute(c.Line)
+		for line := range strings.Lines(c.Shown) {
 			if line != "…\n" && !strings.Contains(output, line) {
-				t.Errorf("posnet %s does not print\n%s\nbut\n%s", c.line, line, output)
+				t.Errorf("posnet %s does not print\n%s\nbut\n%s", c.Line, line, output)
 			}
 		}
 	}
@@ -131,11 +133,11 @@ func TestStepFields(t *testing.T) {
 			s.execute("init quickstart -f quickstart.yaml")
 			s.saveTest(fmt.Sprintf(oneStepTest, field))
 
-			checkHolds := documentedCommand{
-				line:  "test -f row.yaml -f quickstart.yaml --simulate",
-				shown: "…\nHeld example " + name + " …\n…",
+			checkHolds := manualtest.Command{
+				Line:  "test -f row.yaml -f quickstart.yaml --simulate",
+				Shown: "…\nHeld example " + name + " …\n…",
 			}
-			checkOutput(t, checkHolds, s.execute(checkHolds.line))
+			checkOutput(t, checkHolds, s.execute(checkHolds.Line))
 		})
 	}
 }

@@ -6,7 +6,6 @@ import (
 	"net"
 	"os"
 	"path/filepath"
-	"regexp"
 	"runtime"
 	"strings"
 	"syscall"
@@ -14,11 +13,10 @@ import (
 
 	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/freeport"
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
-
-var hostsScript = regexp.MustCompile("(?s)```sh\n(hosts=.*?)```")
 
 // TestNodesByHand follows nodes-by-hand.md. Four loopback addresses stand for the computers.
 func TestNodesByHand(t *testing.T) {
@@ -29,31 +27,30 @@ func TestNodesByHand(t *testing.T) {
 	t.Parallel()
 
 	s := &shell{t: t, program: buildPosnet(t), dir: t.TempDir()}
-	page := writeWithOwnAddresses(t, docsDir+"nodes-by-hand.md")
-	commands := readCommands(t, page)
-	script := hostsScript.FindStringSubmatch(readText(t, page))
-	if len(commands) != 5 || script == nil {
-		t.Fatalf("the page must have the script, and up, down, node, send and verify: got %q", commands)
+	page := readWithOwnAddresses(t, docsDir+"nodes-by-hand.md")
+	commands, script := page.PosnetCommands(), page.First("sh", "hosts=")
+	if len(commands) != 5 {
+		t.Fatalf("the page must have up, down, node, send and verify: got %q", commands)
 	}
 	setup, runNode, send, verify := commands[:2], commands[2], commands[3], commands[4]
 
 	for _, c := range setup {
-		checkOutput(t, c, s.execute(c.line))
+		checkOutput(t, c, s.execute(c.Line))
 	}
-	programtest.Program{Path: "sh", Dir: s.dir}.MustRun(t, "-ec", script[1])
+	programtest.Program{Path: "sh", Dir: s.dir}.MustRun(t, "-ec", script.Code)
 
 	// A quorum is enough, and dave catches up later.
 	for _, name := range []string{"alice", "bob", "carol"} {
-		s.startNode(name, runNode.line)
+		s.startNode(name, runNode.Line)
 	}
-	checkOutput(t, send, s.execute(send.line))
+	checkOutput(t, send, s.execute(send.Line))
 
-	s.startNode("dave", runNode.line)
-	await.NoError(t, "the chain of dave", func() error { return compareOutput(verify, s.execute(verify.line)) })
+	s.startNode("dave", runNode.Line)
+	await.NoError(t, "the chain of dave", func() error { return compareOutput(verify, s.execute(verify.Line)) })
 }
 
-// writeWithOwnAddresses returns the path of a copy of a page that has loopback addresses and free ports.
-func writeWithOwnAddresses(t *testing.T, page string) string {
+// readWithOwnAddresses returns a page with loopback addresses and free ports.
+func readWithOwnAddresses(t *testing.T, page string) *manualtest.Page {
 	t.Helper()
 
 	ports, err := freeport.Allocate(2)
@@ -66,11 +63,7 @@ func writeWithOwnAddresses(t *testing.T, page string) string {
 	_, api, _ := net.SplitHostPort(ports.Address(1))
 	text := strings.NewReplacer("192.0.2.", "127.0.0.", ":9200", ":"+p2p, ":9000", ":"+api).Replace(readText(t, page))
 
-	path := filepath.Join(t.TempDir(), filepath.Base(page))
-	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	return path
+	return manualtest.Parse(t, page, text)
 }
 
 // startNode runs a command in the directory of a node, and returns once the node listens. It must stop cleanly after the test.

@@ -6,13 +6,15 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 )
 
 // readyLine is what "posnet up" prints in these tests. A reader sees the live screen, so pages need not show it.
 const readyLine = "network … is ready at ws://…"
 
 // checkOutput compares the output of a command with the one that its page shows.
-func checkOutput(t *testing.T, c documentedCommand, output string) {
+func checkOutput(t *testing.T, c manualtest.Command, output string) {
 	t.Helper()
 
 	if err := compareOutput(c, output); err != nil {
@@ -20,14 +22,14 @@ func checkOutput(t *testing.T, c documentedCommand, output string) {
 	}
 }
 
-func compareOutput(c documentedCommand, output string) error {
-	if c.shown == "" && strings.Fields(c.line)[0] == "up" {
-		c.shown = readyLine
+func compareOutput(c manualtest.Command, output string) error {
+	if c.Shown == "" && strings.Fields(c.Line)[0] == "up" {
+		c.Shown = readyLine
 	}
 
 	result := withoutTransientNotes(output)
-	if !matchesShown(withoutTransientNotes(c.shown), result) || !hasShownAmount(c, result) {
-		return fmt.Errorf("posnet %s prints\n%s\nbut the page shows\n%s", c.line, output, cmp.Or(c.shown, "no output"))
+	if !matchesShown(withoutTransientNotes(c.Shown), result) || !hasShownAmount(c, result) {
+		return fmt.Errorf("posnet %s prints\n%s\nbut the page shows\n%s", c.Line, output, cmp.Or(c.Shown, "no output"))
 	}
 
 	return nil
@@ -48,7 +50,7 @@ func withoutTransientNotes(text string) string {
 
 func TestCompareOutput(t *testing.T) {
 	const lag = "node bob has block 7, and may lack newer ones: it reaches only 57 of 100 stake\n"
-	balance := documentedCommand{line: "balance dev1", shown: "50\n"}
+	balance := manualtest.Command{Line: "balance dev1", Shown: "50\n"}
 
 	for output, isAccepted := range map[string]bool{
 		lag + "50\n":                   true,
@@ -65,8 +67,8 @@ func TestCompareOutput(t *testing.T) {
 // paidAmount matches the amount of a payment, or a balance. Unlike other numbers, they are the same in each run.
 var paidAmount = regexp.MustCompile(`(?m)^(?:sent|minted|delegated) \d+ |\A\d+\z`)
 
-func hasShownAmount(c documentedCommand, output string) bool {
-	want := paidAmount.FindString(strings.TrimSpace(c.shown))
+func hasShownAmount(c manualtest.Command, output string) bool {
+	want := paidAmount.FindString(strings.TrimSpace(c.Shown))
 
 	return want == "" || want == paidAmount.FindString(strings.TrimSpace(output))
 }

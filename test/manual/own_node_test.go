@@ -9,30 +9,39 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/config/samples"
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
-var (
-	// sourceEdit matches a file, and the line that a page replaces in it.
-	sourceEdit = regexp.MustCompile("`(\\S+\\.go)`:\n\n```diff\n-(.*)\n\\+(.*)\n```")
-	// commandBlock matches a block of commands, and their output.
-	commandBlock = regexp.MustCompile("```sh\n([^`]*)\n```\n\n```text\n([^`]*)\n```")
-)
+// sourceEdit is a line that a page replaces in a file of the repository.
+type sourceEdit struct{ file, before, after string }
+
+var changedLine = regexp.MustCompile(`^-(.*)\n\+(.*)\n$`)
+
+func sourceEdits(t *testing.T, page *manualtest.Page) (edits []sourceEdit) {
+	t.Helper()
+
+	for _, block := range page.Files("diff") {
+		lines := changedLine.FindStringSubmatch(block.Code)
+		if lines == nil {
+			t.Fatalf("the edit of %s must replace one line", block.File())
+		}
+		edits = append(edits, sourceEdit{block.File(), lines[1], lines[2]})
+	}
+
+	return edits
+}
 
 // TestOwnNode runs the commands of own-node.md. The edit is an overlay of the compiler, so that the sources stay
 // unchanged.
 func TestOwnNode(t *testing.T) {
 	t.Parallel()
 
-	text, err := os.ReadFile(docsDir + "own-node.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	edit := sourceEdit.FindStringSubmatch(string(text))
-	blocks := commandBlock.FindAllStringSubmatch(string(text), -1)
-	if edit == nil || len(blocks) < 4 || len(blocks) != strings.Count(string(text), "```sh") {
-		t.Fatal("own-node.md lacks the edit, commands or their output")
+	page := manualtest.Read(t, docsDir+"own-node.md")
+	edit, examples := sourceEdits(t, page)[0], page.Examples("")
+	if len(examples) < 4 || len(examples) != len(page.Blocks("sh", "")) {
+		t.Fatal("own-node.md lacks commands or their output")
 	}
 
 	s := &shell{t: t, program: buildPosnet(t), dir: t.TempDir()}
@@ -40,27 +49,27 @@ func TestOwnNode(t *testing.T) {
 	if err := os.CopyFS(filepath.Join(s.dir, "config", "samples"), samples.Files); err != nil {
 		t.Fatal(err)
 	}
-	overlay := writeOverlay(t, edit[1], edit[2], edit[3])
+	overlay := writeOverlay(t, edit)
 
-	for _, block := range blocks {
+	for _, example := range examples {
 		var output string
-		for line := range strings.SplitSeq(block[1], "\n") {
+		for line := range strings.SplitSeq(strings.TrimSpace(example.Script), "\n") {
 			switch command, isPosnet := strings.CutPrefix(line, "posnet "); {
-			case line == "git restore "+edit[1]:
+			case line == "git restore "+edit.file:
 				overlay = ""
 			case line == "go build -o bin/ ./cmd/node":
 				buildNode(t, filepath.Join(s.dir, "bin")+"/", overlay)
 			case !isPosnet:
 				t.Fatalf("unknown command %q", line)
 			case strings.HasPrefix(command, "test "):
-				s.expectVerdict(command, block[2])
+				s.expectVerdict(command, example.Shown)
 			default:
 				output += s.execute(command)
 			}
 		}
 
-		if !strings.Contains(block[1], "posnet test ") && !matchesShown(block[2], output) {
-			t.Errorf("%s prints\n%s\nbut the page shows\n%s", block[1], output, block[2])
+		if !strings.Contains(example.Script, "posnet test ") && !matchesShown(example.Shown, output) {
+			t.Errorf("%s prints\n%s\nbut the page shows\n%s", example.Script, output, example.Shown)
 		}
 	}
 }
@@ -71,7 +80,7 @@ func TestOwnNodeWithInvalidProposals(t *testing.T) {
 
 	s := &shell{t: t, program: buildPosnet(t), dir: t.TempDir()}
 	const line = "block.Header.Proof = proof"
-	buildNode(t, s.dir, writeOverlay(t, "node/engine/proposer/builder.go", line, line+"; block.Header.State[0]++"))
+	buildNode(t, s.dir, writeOverlay(t, sourceEdit{"node/engine/proposer/builder.go", line, line + "; block.Header.State[0]++"}))
 
 	const files = `
 apiVersion: posnet.dev/v1alpha1
@@ -95,22 +104,22 @@ spec: {network: fast, steps: [{name: turns, until: "missed.dave >= 5"}]}
 		`Failed: step "turns": dave has proposed a block that is invalid for alice: … wrong state digest…`)
 }
 
-// writeOverlay returns the path of an overlay that replaces a line of a file of the repository.
-func writeOverlay(t *testing.T, file, before, after string) string {
+// writeOverlay returns the path of an overlay of the compiler.
+func writeOverlay(t *testing.T, edit sourceEdit) string {
 	t.Helper()
 
 	root, err := suitetest.Root()
 	if err != nil {
 		t.Fatal(err)
 	}
-	original := filepath.Join(root, file)
+	original := filepath.Join(root, edit.file)
 	source, err := os.ReadFile(original)
-	if err != nil || strings.Count(string(source), before) != 1 {
-		t.Fatalf("%s must have the line %q once: %v", file, before, err)
+	if err != nil || strings.Count(string(source), edit.before) != 1 {
+		t.Fatalf("%s must have the line %q once: %v", edit.file, edit.before, err)
 	}
 
 	edited := filepath.Join(t.TempDir(), "edited.go")
-	if err := os.WriteFile(edited, []byte(strings.Replace(string(source), before, after, 1)), 0o600); err != nil {
+	if err := os.WriteFile(edited, []byte(strings.Replace(string(source), edit.before, edit.after, 1)), 0o600); err != nil {
 		t.Fatal(err)
 	}
 
@@ -135,9 +144,9 @@ func (s *shell) expectVerdict(command, line string) {
 	s.t.Helper()
 
 	posnet := programtest.Program{Path: s.program, Dir: s.dir, Env: []string{"TMPDIR=" + s.dir}} // a failed test keeps its logs
-	out, err := posnet.Command(s.t.Context(), strings.Fields(command)...).CombinedOutput()
+	out, err := posnet.Command(s.t.Context(), manualtest.Words(s.t, command)...).CombinedOutput()
 
-	want := strings.NewReplacer(" … ", " .*", "…", ".*").Replace(regexp.QuoteMeta(line))
+	want := strings.NewReplacer(" … ", " .*", "…", ".*").Replace(regexp.QuoteMeta(strings.TrimSpace(line)))
 	if !regexp.MustCompile("(?m)^"+want+"$").Match(out) || (err == nil) != strings.HasPrefix(line, "Passed") {
 		s.t.Errorf("posnet %s: %v\n%s\nbut the page shows\n%s", command, err, out, line)
 	}

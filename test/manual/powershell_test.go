@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 )
 
 // unixOnly has what fails in Windows PowerShell 5.1, with the reason.
@@ -18,14 +20,12 @@ var unixOnly = map[string]string{
 // The first pages of students and teachers work in PowerShell, or have a block for it after the one for Unix.
 func TestCommandsWorkInPowerShell(t *testing.T) {
 	for _, page := range []string{"getting-started.md", "lab.md", "teach.md", "teach-staking.md"} {
-		blocks := blockOrHeading.FindAllStringSubmatch(readText(t, docsDir+page), -1)
-
-		for i, block := range blocks {
-			if i+1 < len(blocks) && blocks[i+1][1] == "powershell" {
+		for _, block := range manualtest.Read(t, docsDir+page).All() {
+			if block.Next != nil && block.Next.Language == "powershell" {
 				continue
 			}
 
-			for _, command := range typedLines(block[1], block[2]) {
+			for _, command := range typedLines(block.Language, block.Code) {
 				for pattern, reason := range unixOnly {
 					if regexp.MustCompile(pattern).MatchString(command) {
 						t.Errorf("%s: %s: in PowerShell, %s", page, command, reason)

@@ -5,12 +5,12 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
 	"uuid"
 
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/lottery"
@@ -19,9 +19,6 @@ import (
 )
 
 var update = flag.Bool("update", false, "update the generated parts of the documents")
-
-// vectorBlock matches a marker and the fenced block after it, if any.
-var vectorBlock = regexp.MustCompile("<!-- vector: ([a-z]+) -->\n(?:\n?```text\n(?s:.*?)```\n)?")
 
 func TestProtocolVectors(t *testing.T) {
 	vectors := protocolVectors(t)
@@ -32,19 +29,23 @@ func TestProtocolVectors(t *testing.T) {
 	}
 }
 
-// checkVectors compares or updates the vectors of a page, and returns their number.
+// checkVectors compares or updates the vectors of a page, and returns their number. A new vector needs an empty block after its comment.
 func checkVectors(t *testing.T, page string, vectors map[string]string) (found int) {
-	text := readText(t, page)
-	updated := vectorBlock.ReplaceAllStringFunc(text, func(block string) string {
-		name := vectorBlock.FindStringSubmatch(block)[1]
+	document := manualtest.Read(t, page)
+	updated := document.Rewrite("text", func(b manualtest.Block) string {
+		name := b.Vector()
+		if name == "" {
+			return b.Code
+		}
+
 		v, ok := vectors[name]
 		if !ok {
 			t.Errorf("%s has an unknown vector %q", page, name)
 		}
 		found++
-		return fmt.Sprintf("<!-- vector: %s -->\n\n```text\n%s```\n", name, v)
+		return v
 	})
-	if updated == text {
+	if updated == document.Text {
 		return found
 	}
 

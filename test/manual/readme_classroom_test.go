@@ -35,21 +35,21 @@ func TestReadmeClassroom(t *testing.T) {
 	r := &readmeReader{shell: shell{t: t, program: buildPosnet(t), dir: t.TempDir()}}
 	defer r.stopNetwork()
 
-	_, text := splitReadme(t)
-	blocks := blockOrHeading.FindAllStringSubmatch(text, -1)
+	_, page := splitReadme(t)
+	blocks := page.All()
 
 	for len(blocks) > 0 {
-		language, content := blocks[0][1], blocks[0][2]
+		block := blocks[0]
 		blocks = blocks[1:]
 
 		switch {
-		case language == "console":
-			r.runDialogue(content)
-		case language == "sh" && len(blocks) > 0 && blocks[0][1] == "text":
-			r.runScript(content, blocks[0][2])
+		case block.Language == "console":
+			r.runDialogue(block.Code)
+		case block.Language == "sh" && block.Next != nil && block.Next.Language == "text":
+			r.runScript(block.Code, block.Next.Code)
 			blocks = blocks[1:]
-		case content != "":
-			t.Fatalf("this block is neither a dialogue nor a script followed by its output:\n%s", content)
+		default:
+			t.Fatalf("this block is neither a dialogue nor a script followed by its output:\n%s", block.Code)
 		}
 	}
 }

@@ -12,17 +12,18 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/posnet/posnet/internal/manifest"
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 )
 
 const readme = repositoryDir + "README.md"
 
+// manifestStart tells a whole manifest from a part of one.
+const manifestStart = "apiVersion: "
+
 var (
-	yamlBlock = regexp.MustCompile("(?s)```yaml\n(apiVersion: .*?)```")
 	// contentsLine matches a heading or a page in the index of the manual. The site makes its navigation of them.
 	contentsLine = regexp.MustCompile(`(?m)^(?:## |- \[.+?\]\(([^)]+)\))`)
-	// statusTable matches the header and the row that kubectl get prints.
-	statusTable = regexp.MustCompile("```text\n(NAME .*)\n(.*)\n```")
-	columnGap   = regexp.MustCompile(`  +`)
+	columnGap    = regexp.MustCompile(`  +`)
 )
 
 // TestContents checks that the index lists each page once, and that its translation has the same groups and pages.
@@ -51,7 +52,7 @@ func TestContents(t *testing.T) {
 }
 
 // splitReadme cuts the README at the heading of the first section that starts the sample classroom.
-func splitReadme(t *testing.T) (firstNetworks, classroom string) {
+func splitReadme(t *testing.T) (firstNetworks, classroom *manualtest.Page) {
 	t.Helper()
 
 	text := readText(t, readme)
@@ -62,7 +63,7 @@ func splitReadme(t *testing.T) (firstNetworks, classroom string) {
 
 	start := strings.LastIndex(before, "\n#")
 
-	return text[:start], text[start:]
+	return manualtest.Parse(t, readme, text[:start]), manualtest.Parse(t, readme, text[start:])
 }
 
 // TestReadmeCommands runs the commands for the first networks in their order. It then repeats them with the README's
@@ -70,10 +71,7 @@ func splitReadme(t *testing.T) (firstNetworks, classroom string) {
 func TestReadmeCommands(t *testing.T) {
 	t.Parallel()
 
-	example := yamlBlock.FindStringSubmatch(readText(t, readme))
-	if example == nil {
-		t.Fatal("the README lacks the manifest")
-	}
+	example := manualtest.Read(t, readme).First("yaml", manifestStart)
 
 	firstNetworks, _ := splitReadme(t)
 
@@ -84,12 +82,12 @@ func TestReadmeCommands(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
 			for _, file := range files {
-				if err := os.WriteFile(filepath.Join(dir, file), []byte(example[1]), 0o600); err != nil {
+				if err := os.WriteFile(filepath.Join(dir, file), []byte(example.Code), 0o600); err != nil {
 					t.Fatal(err)
 				}
 			}
 
-			runPage(t, "README.md", parseCommands(firstNetworks), dir, 5)
+			runPage(t, "README.md", firstNetworks.PosnetCommands(), dir, 5)
 		})
 	}
 }
@@ -97,18 +95,15 @@ func TestReadmeCommands(t *testing.T) {
 // TestReadmeManifest checks that the manifest is valid, and that the status is one of this network, with the columns
 // of the CRD.
 func TestReadmeManifest(t *testing.T) {
-	text := readText(t, readme)
-	block, table := yamlBlock.FindStringSubmatch(text), statusTable.FindStringSubmatch(text)
-	if block == nil || table == nil {
-		t.Fatal("the README lacks the manifest or its status")
-	}
+	page := manualtest.Read(t, readme)
+	header, values, _ := strings.Cut(page.First("text", "NAME ").Code, "\n") // as kubectl get prints them
 
-	network, err := manifest.Read("README.md", strings.NewReader(block[1]))
+	network, err := manifest.Read("README.md", strings.NewReader(page.First("yaml", manifestStart).Code))
 	if err != nil {
 		t.Fatal(err)
 	}
 
-	columns, row := columnGap.Split(table[1], -1), strings.Fields(table[2])
+	columns, row := columnGap.Split(header, -1), strings.Fields(values)
 	if want := printerColumns(t); !slices.Equal(columns, want) || len(row) != len(want) {
 		t.Fatalf("the status has the columns %q and the values %q, but kubectl prints %q", columns, row, want)
 	}

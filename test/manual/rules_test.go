@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/node/blockbuilder"
 )
@@ -14,11 +15,8 @@ import (
 var (
 	// ruleRow is a table row whose last cell is a rule.
 	ruleRow = regexp.MustCompile("(?m)^\\| [^|]+ \\| `(.+)` \\|$")
-	// specBlock is the first manifest of rules.md.
-	specBlock = regexp.MustCompile("(?s)```yaml\n(.*?)```")
 	// brokenRule is the invalid rule of bob in rules.md.
 	brokenRule = regexp.MustCompile("`({when: .+})` for bob:")
-	refusal    = regexp.MustCompile("(?s)\\$ posnet up -f broken.yaml\n(.*?)```")
 )
 
 func TestRulesCompile(t *testing.T) {
@@ -42,14 +40,16 @@ func TestRulesCompile(t *testing.T) {
 
 // TestRuleIsRefused runs the last command of rules.md, with the invalid rule in the manifest.
 func TestRuleIsRefused(t *testing.T) {
-	text := readRules(t)
-	spec, rule, shown := specBlock.FindStringSubmatch(text), brokenRule.FindStringSubmatch(text), refusal.FindStringSubmatch(text)
-	if spec == nil || rule == nil || shown == nil {
-		t.Fatal("rules.md has no manifest, no invalid rule or no error message")
+	page := manualtest.Read(t, docsDir+"rules.md")
+	spec := page.First("yaml", "").Code
+	shown := page.First("console", "$ posnet up -f broken.yaml\n").Transcript()[0].Shown
+	rule := brokenRule.FindStringSubmatch(page.Text)
+	if rule == nil {
+		t.Fatal("rules.md has no invalid rule")
 	}
 	const own = `{when: "pool.size >= 10"}`
-	broken := strings.Replace(spec[1], own, rule[1], 1)
-	if broken == spec[1] {
+	broken := strings.Replace(spec, own, rule[1], 1)
+	if broken == spec {
 		t.Fatalf("bob's rule in rules.md is not %s", own)
 	}
 	dir := t.TempDir()
@@ -61,16 +61,7 @@ func TestRuleIsRefused(t *testing.T) {
 	if err == nil {
 		t.Fatalf("posnet accepts an invalid rule:\n%s", out)
 	}
-	if !matchesShown(shown[1], out) {
-		t.Errorf("the error in rules.md is\n%s\nwant\n%s", shown[1], out)
+	if !matchesShown(shown, out) {
+		t.Errorf("the error in rules.md is\n%s\nwant\n%s", shown, out)
 	}
-}
-
-func readRules(t *testing.T) string {
-	t.Helper()
-	raw, err := os.ReadFile(docsDir + "rules.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	return string(raw)
 }

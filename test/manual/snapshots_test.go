@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 )
 
 // TestSnapshotCommands runs the commands of snapshots.md up to the first fork, which names a remote node. It follows
@@ -13,28 +15,25 @@ import (
 func TestSnapshotCommands(t *testing.T) {
 	t.Parallel()
 
-	const page = docsDir + "snapshots.md"
-	example := yamlBlock.FindStringSubmatch(readText(t, page))
-	if example == nil {
-		t.Fatalf("%s lacks the manifest", page)
-	}
+	page := manualtest.Read(t, docsDir+"snapshots.md")
+	example := page.First("yaml", manifestStart)
 
 	s := &shell{t: t, program: buildPosnet(t), dir: t.TempDir()}
 	defer s.stopNetwork()
 
-	if err := os.WriteFile(filepath.Join(s.dir, "beta.yaml"), []byte(example[1]), 0o600); err != nil {
+	if err := os.WriteFile(filepath.Join(s.dir, "beta.yaml"), []byte(example.Code), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	s.execute("up")
 	s.execute("send --from dev0 --to dev1 7")
 
 	var balances []string
-	for _, c := range readCommands(t, page) {
-		if strings.HasPrefix(c.line, "fork ") {
+	for _, c := range page.PosnetCommands() {
+		if strings.HasPrefix(c.Line, "fork ") {
 			break
 		}
 
-		checkOutput(t, c, s.execute(c.line))
+		checkOutput(t, c, s.execute(c.Line))
 		balances = append(balances, strings.TrimSpace(withoutTransientNotes(s.execute("balance dev1"))))
 	}
 

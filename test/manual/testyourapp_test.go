@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
@@ -17,25 +18,18 @@ func TestGoTestExample(t *testing.T) {
 	suitetest.DependOnSources(t)
 
 	dir := t.TempDir()
-	read := func(path string) string {
-		text, err := os.ReadFile(path)
-		if err != nil {
-			t.Fatal(err)
-		}
-		return string(text)
-	}
 	root, err := filepath.Abs(repositoryDir)
 	if err != nil {
 		t.Fatal(err)
 	}
 
 	// With the requirements of posnet, the module needs no download.
-	module := strings.Replace(read(repositoryDir+"go.mod"), "module github.com/posnet/posnet", "module shop", 1) +
+	module := strings.Replace(readText(t, repositoryDir+"go.mod"), "module github.com/posnet/posnet", "module shop", 1) +
 		"\nrequire github.com/posnet/posnet v0.0.0\nreplace github.com/posnet/posnet => " + root + "\n"
 	os.WriteFile(filepath.Join(dir, "go.mod"), []byte(module), 0o600)
-	os.WriteFile(filepath.Join(dir, "go.sum"), []byte(read(repositoryDir+"go.sum")), 0o600)
-	for i, block := range words(goBlock, read(docsDir+"test-in-go.md")) {
-		os.WriteFile(filepath.Join(dir, fmt.Sprintf("example%d_test.go", i)), []byte(block), 0o600)
+	os.WriteFile(filepath.Join(dir, "go.sum"), []byte(readText(t, repositoryDir+"go.sum")), 0o600)
+	for i, block := range manualtest.Read(t, docsDir+"test-in-go.md").Blocks("go", "") {
+		os.WriteFile(filepath.Join(dir, fmt.Sprintf("example%d_test.go", i)), []byte(block.Code), 0o600)
 	}
 	if err := os.Symlink(buildPosnet(t), filepath.Join(dir, "posnet")); err != nil {
 		t.Fatal(err)

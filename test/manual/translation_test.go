@@ -1,11 +1,12 @@
 package manual_test
 
 import (
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 )
 
 // TestTranslations checks that translated pages have the code blocks of the English ones, which other
@@ -23,11 +24,12 @@ func TestTranslations(t *testing.T) {
 	}
 }
 
-func codeBlocks(t *testing.T, page string) []string {
+func codeBlocks(t *testing.T, page string) (texts []string) {
 	t.Helper()
-	text, err := os.ReadFile(page)
-	if err != nil {
-		t.Fatal(err)
+
+	_, blocks := manualtest.Read(t, page).Split()
+	for _, block := range blocks {
+		texts = append(texts, block.Language+"\n"+block.Code)
 	}
-	return codeBlock.FindAllString(string(text), -1)
+	return texts
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 	"github.com/posnet/posnet/internal/testkits/programtest"
 )
 
@@ -38,9 +39,11 @@ func TestUsage(t *testing.T) {
 			continue // it names removed flags
 		}
 
-		text := readText(t, page)
-		commands := words(inlineCommand, codeBlock.ReplaceAllString(text, ""))
-		commands = append(commands, words(blockCommand, strings.Join(codeBlock.FindAllString(text, -1), "\n"))...)
+		prose, blocks := manualtest.Read(t, page).Split()
+		commands := words(inlineCommand, prose)
+		for _, block := range blocks {
+			commands = append(commands, words(blockCommand, block.Code)...)
+		}
 
 		for _, command := range commands {
 			line := substitution.ReplaceAllString(command, "VALUE")

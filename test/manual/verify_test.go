@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 )
 
 // printedID matches the id of a record or of a network, with the word before it.
@@ -13,7 +15,7 @@ var printedID = regexp.MustCompile(`\b(record|id) +([0-9a-f]{64})`)
 func TestVerifyCommands(t *testing.T) {
 	t.Parallel()
 
-	commands := readCommands(t, docsDir+"verify.md")
+	commands := manualtest.Read(t, docsDir+"verify.md").PosnetCommands()
 	if len(commands) < 6 {
 		t.Fatalf("verify.md has %d posnet commands, want at least 6", len(commands))
 	}
@@ -23,7 +25,7 @@ func TestVerifyCommands(t *testing.T) {
 
 	ids := map[string]string{}
 	for _, c := range commands {
-		output := s.execute(strings.NewReplacer("RECORD", ids["record"], "ID", ids["id"]).Replace(c.line))
+		output := s.execute(strings.NewReplacer("RECORD", ids["record"], "ID", ids["id"]).Replace(c.Line))
 		checkOutput(t, c, output)
 
 		for _, match := range printedID.FindAllStringSubmatch(output, -1) {

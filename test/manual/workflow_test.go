@@ -3,17 +3,15 @@ package manual_test
 import (
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
 	"sigs.k8s.io/yaml"
 
 	"github.com/posnet/posnet/internal/basics/release"
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 	"github.com/posnet/posnet/internal/testkits/programtest"
 )
-
-var workflowBlock = regexp.MustCompile("(?s)```yaml\n(name: .*?)```")
 
 // applicationMakefile stands in for a suite that pays if it has attached to a network.
 const applicationMakefile = `test:
@@ -33,7 +31,7 @@ func TestWorkflow(t *testing.T) {
 		}
 	}
 	dir := t.TempDir()
-	text := words(workflowBlock, readText(t, docsDir+"test-your-app.md"))[0]
+	text := manualtest.Read(t, docsDir+"test-your-app.md").First("yaml", "name: ").Code
 	if err := yaml.Unmarshal([]byte(text), &workflow); err != nil {
 		t.Fatal(err)
 	}

@@ -7,26 +7,26 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 )
 
 // documentVectors returns the test vectors of protocol.md: values by vector and label.
 func documentVectors(t *testing.T) map[string]map[string]string {
 	t.Helper()
-	document, err := os.ReadFile("../../docs/protocol.md")
-	if err != nil {
-		t.Fatal(err)
-	}
+	isVector := func(b manualtest.Block) bool { return b.Vector() != "" }
+
 	all := map[string]map[string]string{}
-	for _, block := range regexp.MustCompile("(?s)<!-- vector: (\\w+) -->\n\n```text\n(.*?)```").FindAllStringSubmatch(string(document), -1) {
+	for _, block := range manualtest.Read(t, "../../docs/protocol.md").Select("vector", isVector) {
 		values, label := map[string]string{}, ""
-		for _, line := range strings.Split(strings.TrimSpace(block[2]), "\n") {
+		for _, line := range strings.Split(strings.TrimSpace(block.Code), "\n") {
 			name, value, _ := strings.Cut(line, "  ")
 			if line[0] != ' ' {
 				label = name
 			}
 			values[label] += strings.TrimSpace(value)
 		}
-		all[block[1]] = values
+		all[block.Vector()] = values
 	}
 	return all
 }

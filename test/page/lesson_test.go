@@ -6,7 +6,6 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -14,6 +13,7 @@ import (
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/localnet/admin"
 	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/node/rpc/message"
 )
@@ -30,12 +30,6 @@ const (
 // context, like the address of a teacher's computer.
 var devices = []string{"projector.test", "phone1.test", "phone2.test"}
 
-var (
-	shellBlock    = regexp.MustCompile("(?s)```sh\n(.*?)```")
-	posnetCommand = regexp.MustCompile(`(?m)^posnet (.+)$`)
-	shellWord     = regexp.MustCompile(`"[^"]*"|\S+`)
-)
-
 // lesson plays a page of the manual with the real program.
 type lesson struct {
 	t        *testing.T
@@ -48,16 +42,10 @@ type lesson struct {
 func newLesson(t *testing.T, page string) *lesson {
 	t.Helper()
 
-	text, err := os.ReadFile(filepath.Join("../../docs", page))
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	l := &lesson{t: t, text: strings.Join(strings.Fields(string(text)), " "), dir: t.TempDir()}
-	for _, block := range shellBlock.FindAllSubmatch(text, -1) {
-		for _, command := range posnetCommand.FindAllSubmatch(block[1], -1) {
-			l.commands = append(l.commands, string(command[1]))
-		}
+	document := manualtest.Read(t, filepath.Join("../../docs", page))
+	l := &lesson{t: t, text: strings.Join(strings.Fields(document.Text), " "), dir: t.TempDir()}
+	for _, command := range document.PosnetCommands() {
+		l.commands = append(l.commands, command.Line)
 	}
 
 	path, err := programtest.Build(t.TempDir())
@@ -107,12 +95,7 @@ func (l *lesson) next(prefix string) string {
 func (l *lesson) run(command string) string {
 	l.t.Helper()
 
-	var args []string
-	for _, word := range shellWord.FindAllString(command, -1) {
-		args = append(args, strings.Trim(word, `"`))
-	}
-
-	out, err := l.posnet.CombinedOutput(context.Background(), args...)
+	out, err := l.posnet.CombinedOutput(context.Background(), manualtest.Words(l.t, command)...)
 	if err != nil {
 		l.t.Fatal(err)
 	}

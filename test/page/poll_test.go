@@ -12,6 +12,7 @@ import (
 
 	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/freeport"
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
@@ -21,13 +22,8 @@ func TestPoll(t *testing.T) {
 
 	p := newTab(t)
 	n, url := startNetwork(t)
-	guide := string(read(t, "../../docs/build.md"))
-	_, program, _ := strings.Cut(guide, "```html\n")
-	program, _, found := strings.Cut(program, "```")
-	if !found {
-		t.Fatal("build.md has no web page")
-	}
-	program = strings.ReplaceAll(program, "http://localhost:9000/", url)
+	guide := manualtest.Read(t, "../../docs/build.md")
+	program := strings.ReplaceAll(guide.First("html", "").Code, "http://localhost:9000/", url)
 	p.open(servePoll(t, guide, program))
 	p.awaitText(`tea: 0\s+coffee: 0`)
 	p.must(`for (const button of document.querySelectorAll("button")) button.click()`, nil)
@@ -44,17 +40,19 @@ func TestPoll(t *testing.T) {
 	p.awaitText(`Your vote is dropped: amount is 1: the sender has 0`)
 }
 
-// pollServer matches the command that serves the poll, and the address to open.
-var pollServer = regexp.MustCompile("```sh\n(python3 .*)\n```\n\nOpen <(.*?)>")
+// pollAddress matches the address to open, after the block that serves the poll.
+var pollAddress = regexp.MustCompile("`\n\nOpen <(.*?)>")
 
 // servePoll serves a page as the guide says, but on a free port. It returns the address to open.
-func servePoll(t *testing.T, guide, page string) string {
+func servePoll(t *testing.T, guide *manualtest.Page, page string) string {
 	t.Helper()
 	suitetest.NeedProgram(t, "python3")
 
-	steps := pollServer.FindStringSubmatch(guide)
-	if steps == nil {
-		t.Fatal("build.md does not serve its web page")
+	command := guide.First("sh", "python3 ").Code
+	_, rest, _ := strings.Cut(guide.Text, command)
+	address := pollAddress.FindStringSubmatch(rest)
+	if address == nil {
+		t.Fatal("build.md does not open its web page")
 	}
 
 	ports, err := freeport.Allocate(1)
@@ -64,7 +62,7 @@ func servePoll(t *testing.T, guide, page string) string {
 	t.Cleanup(ports.Release)
 	_, port, _ := strings.Cut(ports.Address(0), ":")
 
-	words := strings.Fields(strings.Replace(steps[1], "8000", port, 1))
+	words := manualtest.Words(t, strings.Replace(command, "8000", port, 1))
 	server := exec.CommandContext(t.Context(), words[0], words[1:]...)
 	server.Dir = t.TempDir()
 	for name, content := range map[string]string{"poll.html": page, "favicon.ico": ""} { // the browser reports a missing icon
@@ -85,7 +83,7 @@ func servePoll(t *testing.T, guide, page string) string {
 		return err
 	})
 
-	return strings.Replace(steps[2], "localhost:8000", ports.Address(0), 1) // the browser of the tests resolves no names
+	return strings.Replace(address[1], "localhost:8000", ports.Address(0), 1) // the browser of the tests resolves no names
 }
 
 // reorderOutcomes withholds the outcomes of committed transfers until a later one is dropped. A slow connection can

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/internal/testkits/inprocess"
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 	"github.com/posnet/posnet/internal/testkits/topologytest"
 )
 
@@ -26,6 +27,6 @@ func (in installation) testPruning(t *testing.T) {
 
 	in.python(t, env, script, pending)
 
-	firstProgram := pythonBlock.FindStringSubmatch(in.read(t, "docs/python-client.md"))[1]
+	firstProgram := manualtest.Parse(t, "python-client.md", in.read(t, "docs/python-client.md")).First("python", "").Code
 	in.runExample(t, firstProgram, node.Addresses().API)
 }

@@ -11,16 +11,14 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/internal/basics/release"
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/posnettest"
 )
 
-var (
-	pythonBlock = regexp.MustCompile("(?s)```python\n(.*?)```")
-	// printedLine matches a call of print with its output in a comment.
-	printedLine = regexp.MustCompile(`print\(.*\)  # (.*\n)`)
-)
+// printedLine matches a call of print with its output in a comment.
+var printedLine = regexp.MustCompile(`print\(.*\)  # (.*\n)`)
 
 func TestPackage(t *testing.T) {
 	suitetest.DependOnSources(t)
@@ -48,14 +46,11 @@ func TestPackage(t *testing.T) {
 		t.Parallel()
 
 		pages := in.read(t, "docs/python-client.md") + in.read(t, "docs/test-in-python.md")
-		blocks := pythonBlock.FindAllStringSubmatch(pages, -1)
-		if len(blocks) == 0 {
-			t.Fatal("the pages have no example in Python")
-		}
+		blocks := manualtest.Parse(t, "the guide", pages).Blocks("python", "")
 
 		network := posnettest.Start(t, posnettest.Program(in.program))
 		for _, block := range blocks {
-			in.runExample(t, block[1], network.URLs[0])
+			in.runExample(t, block.Code, network.URLs[0])
 		}
 	})
 }

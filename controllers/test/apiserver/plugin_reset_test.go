@@ -3,7 +3,6 @@ package apiserver
 import (
 	"encoding/json"
 	"fmt"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -18,6 +17,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/testkits/await"
 	testkube "github.com/posnet/posnet/internal/testkits/kubetest"
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
@@ -45,12 +45,13 @@ type resetPage struct{ reset, snapshot, printID, manifest, nightly string }
 func readResetPage(t *testing.T) resetPage {
 	t.Helper()
 
-	text, err := os.ReadFile("../../../docs/reset.md")
-	blocks := regexp.MustCompile("(?s)```(?:sh|yaml)\n(.*?)```").FindAllStringSubmatch(string(text), -1)
+	blocks := manualtest.Read(t, "../../../docs/reset.md").Select("script or manifest", func(b manualtest.Block) bool {
+		return b.Language == "sh" || b.Language == "yaml"
+	})
 	if len(blocks) != 6 {
-		t.Fatalf("docs/reset.md has %d blocks, but the tests run 6: %v", len(blocks), err)
+		t.Fatalf("docs/reset.md has %d blocks, but the tests run 6", len(blocks))
 	}
-	return resetPage{blocks[0][1], blocks[1][1], blocks[2][1], blocks[3][1], blocks[5][1]}
+	return resetPage{blocks[0].Code, blocks[1].Code, blocks[2].Code, blocks[3].Code, blocks[5].Code}
 }
 
 func TestResetAsInTheManual(t *testing.T) {

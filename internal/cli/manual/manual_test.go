@@ -9,12 +9,10 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 )
 
-var (
-	codeBlock = regexp.MustCompile("(?s)```.*?```")
-	reference = regexp.MustCompile(`(?:\]\(|posnet manual )([\w./#-]+)[)"\n]`)
-)
+var reference = regexp.MustCompile(`(?:\]\(|posnet manual )([\w./#-]+)[)"\n]`)
 
 func printPage(args ...string) (string, error) {
 	var out strings.Builder
@@ -32,7 +30,7 @@ func printPage(args ...string) (string, error) {
 func TestReferencesOpen(t *testing.T) {
 	queue := []string{"README"}
 	follow := func(text string) {
-		for _, match := range reference.FindAllStringSubmatch(codeBlock.ReplaceAllString(text, ""), -1) {
+		for _, match := range reference.FindAllStringSubmatch(manualtest.Parse(t, "a page", text).Prose(), -1) {
 			if !slices.Contains(queue, match[1]) {
 				queue = append(queue, match[1])
 			}
