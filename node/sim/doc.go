@@ -29,7 +29,7 @@
 //   - Each backfilled block is the committed one, has a valid certificate, and has no draw.
 //
 // With staking, clients also delegate and undelegate, and one validator is down for a while. The test fails if its
-// seeds (-staking-seeds) contain no crash, equivocation, ban, unjail, lost disk or state sync. In addition:
+// seeds contain no crash, equivocation, ban, unjail, lost disk or state sync. In addition:
 //
 //   - After each block, genesis + minted - burned = balances + pools + pending + unbonding.
 //   - No block has evidence against an honest validator.
@@ -66,7 +66,7 @@
 //
 // # Growth
 //
-// In TestGrowth (-growth-seeds), a random user changes a network of honest nodes that starts with one to four founders.
+// In TestGrowth, a random user changes a network of honest nodes that starts with one to four founders.
 // The user adds, reweighs and removes validators, and stops or isolates any group that leaves a quorum. The user also
 // wipes any group below a third of the current stake, while other nodes are slow, isolated or down. In addition:
 //
@@ -77,12 +77,12 @@
 //
 // # History
 //
-// TestHistorySurvivesReplacements (-history-seeds) wipes all honest nodes in turn, next to a peer that falsifies old
+// TestHistorySurvivesReplacements wipes all honest nodes in turn, next to a peer that falsifies old
 // blocks. Each must get the newest KeepBlocks blocks back, although its power fails meanwhile.
 //
 // # Rounds
 //
-// TestRoundsAgreeWithTheWorld (-rounds-seeds) adds guests and ordered faults, and notes all that reaches each engine. No
+// TestRoundsAgreeWithTheWorld adds guests and ordered faults, and notes all that reaches each engine. No
 // message, timeout or reason that op rounds reports may contradict that, and no vote that arrived directly may be
 // missing. Each reason must occur.
 //
