@@ -56,7 +56,7 @@ func (n *network) start() (stop func()) {
 	n.b.Cleanup(n.client.Close)
 
 	javaScript, stopJavaScript := startJavaScript(n.b, url)
-	python, stopPython := startPython(n.b, "../..", url)
+	python, stopPython := startPython(n.b, url)
 	n.readers = map[string]reader{"Go": goReader(n.b, n.client), "JavaScript": javaScript, "Python": python}
 
 	return func() {
@@ -68,9 +68,9 @@ func (n *network) start() (stop func()) {
 }
 
 // startNodes runs posnet up on free ports.
-func startNodes(t testing.TB, program programtest.Program, args ...string) (url string, stop func()) {
+func startNodes(t testing.TB, program programtest.Program) (url string, stop func()) {
 	up := strings.Fields("up --tethered --api-port 0 --p2p-port 0 --console-port 0 --metrics-port 0")
-	_, output, stop := startProcess(t, program.Command(context.Background(), append(up, args...)...))
+	_, output, stop := startProcess(t, program.Command(context.Background(), up...))
 
 	var ready struct{ URL string }
 	check(t, output.Decode(&ready))

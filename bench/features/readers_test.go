@@ -36,10 +36,9 @@ func startJavaScript(t testing.TB, url string) (r reader, stop func()) {
 	return startReader(t, exec.Command("node", filepath.Join(dir, "reader.mjs"), url))
 }
 
-// startPython runs the client of a source tree.
-func startPython(t testing.TB, source, url string) (r reader, stop func()) {
+func startPython(t testing.TB, url string) (r reader, stop func()) {
 	cmd := exec.Command("bash", "../../hack/python.sh", "python3", "-B", "testdata/reader.py", url)
-	cmd.Env = append(cmd.Environ(), "PYTHONPATH="+filepath.Join(source, "client/python/src"))
+	cmd.Env = append(cmd.Environ(), "PYTHONPATH=../../client/python/src")
 
 	return startReader(t, cmd)
 }

@@ -18,7 +18,6 @@ OPERATIONS: dict[str, Callable[[int], Sized]] = {
     "blocks": lambda count: list(islice(client.follow_blocks(), count)),
     "events": lambda _: client.events("deposit"),
     "follow": lambda count: list(islice(client.follow_records("dev0"), count)),
-    "submit": lambda count: [client.transfer("dev0", "dev1", 1, wait=False) for _ in range(count)],
 }
 
 for line in sys.stdin:

@@ -68,31 +68,17 @@ func TestUnknownPages(t *testing.T) {
 
 // Scripts and printed advice name these pages.
 func TestReleasedPagesOpen(t *testing.T) {
-	const pages = `README README.zh-CN accounts agree agree.zh-CN alerts api architecture break build change-rule cli commands
-		compose.yaml deploy-app experiments getting-started glossary go-client hosts install install-posnet javascript-client
-		kubectl-plugin lab lab.zh-CN lab2 lab2.zh-CN labels limits line-console local-networks manifest-files metrics network-tests node
-		node-process nodes-by-hand objects operator overview own-node page performance platforms posnetwork possnapshot postest protocol
-		protocol-staking python-client reference/commands releases repair reset rules snapshots staking status teach teach-staking
+	const pages = `README README.zh-CN accounts agree agree.zh-CN alerts api architecture break build change-rule cli
+		cluster-experiments commands compose.yaml deploy-app experiments getting-started glossary go-client hosts install install-posnet
+		javascript-client lab lab.zh-CN lab2 lab2.zh-CN labels limits local-networks metrics network-tests node nodes-by-hand objects
+		operator overview own-node page performance platforms posnetwork possnapshot postest protocol protocol-staking pruning
+		python-client reference/commands regions releases repair reset rules snapshots staking status teach teach-staking
 		teach-staking.zh-CN teach.zh-CN test-in-go test-in-javascript test-in-python test-rules test-your-app troubleshooting upgrading
 		verify`
 
 	for _, name := range strings.Fields(pages) {
 		if text, err := printPage(name); err != nil || isSearchResult(text) {
 			t.Errorf("%s prints %.40q with the error %v, want the page", name, text, err)
-		}
-	}
-}
-
-func TestMergedPagesPrintOnlyTheirText(t *testing.T) {
-	for name, tt := range map[string]struct{ has, lacks string }{
-		"kubectl-plugin":                {"kubectl_complete-posnet", "helm uninstall"},
-		"line-console.md":               {"nc localhost 9090", "0xF4240"},
-		"manifest-files":                {"0xF4240", "nc localhost 9090"},
-		"reference/node-process#probes": {"/healthz", "peersFile"},
-		"reference/node-process.md":     {"peersFile", "192.0.2.11"},
-	} {
-		if text, err := printPage(name); err != nil || !strings.Contains(text, tt.has) || strings.Contains(text, tt.lacks) {
-			t.Errorf("%s prints %.80q with the error %v", name, text, err)
 		}
 	}
 }

@@ -83,7 +83,7 @@ type Options struct {
 	// AwaitsBlocks returns at once when the nodes have the last block. That takes a second connection to each.
 	AwaitsBlocks bool
 	// Lockstep keeps slow nodes from changing the draws, as long as no node has a fault: the run and the validators wait for
-	// every node that is not stopped. Nodes of release 0.9.0 reject such orders.
+	// every node that is not stopped.
 	Lockstep bool
 	// Connections, if set, outlast the run.
 	Connections *Connections

@@ -49,8 +49,7 @@ func (l *Load) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // Fetch requests an observation from a load generator at host:port. It follows no redirect.
 func Fetch(ctx context.Context, address string, stop bool) (*nettest.Load, error) {
-	// The generator runs the image of the nodes. In the oldest supported image, it requires all four parameters.
-	query := url.Values{"stop": {strconv.FormatBool(stop)}, "interval": {"0"}, "totals": {"true"}, "blocks": {"true"}}
+	query := url.Values{"stop": {strconv.FormatBool(stop)}}
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+address+"/?"+query.Encode(), nil)
 	if err != nil {
 		return nil, err
