@@ -2,7 +2,7 @@
 # ws://localhost:9000/ws, and services of this file to ws://posnet:9000/ws.
 services:
   posnet:
-    image: posnet/posnet:0.10.0
+    image: posnet/posnet:0.11.0
     entrypoint: [posnet]
     command: [up, -f, /manifests/quickstart.yaml, --host, 0.0.0.0, --allowed-hosts, posnet]
     environment: {POSNET_DIR: /data}

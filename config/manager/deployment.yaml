@@ -7,7 +7,7 @@ metadata:
   labels:
     app.kubernetes.io/name: posnet-operator
     app.kubernetes.io/instance: posnet
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: posnet
 spec:
   replicas: 1
@@ -34,7 +34,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: operator
-          image: posnet/posnet:0.10.0
+          image: posnet/posnet:0.11.0
           imagePullPolicy: IfNotPresent
           command: [/usr/local/bin/operator]
           args:
@@ -44,7 +44,7 @@ spec:
             - --webhook-cert-dir=/dev/shm/posnet-webhook # in memory; an emptyDir would hold up kubectl drain
           env:
             - name: POSNET_IMAGE # of networks without an image
-              value: posnet/posnet:0.10.0
+              value: posnet/posnet:0.11.0
             - name: POD_NAMESPACE
               valueFrom: {fieldRef: {apiVersion: v1, fieldPath: metadata.namespace}}
             - name: POD_APP_NAME # by which the NetworkPolicies of networks admit this pod

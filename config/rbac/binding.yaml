@@ -6,7 +6,7 @@ metadata:
   labels:
     app.kubernetes.io/name: posnet-operator
     app.kubernetes.io/instance: posnet
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: posnet
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: posnet-operator-webhook}
 subjects: [{kind: ServiceAccount, name: posnet-operator, namespace: posnet-system}]
@@ -18,7 +18,7 @@ metadata:
   labels:
     app.kubernetes.io/name: posnet-operator
     app.kubernetes.io/instance: posnet
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: posnet
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: posnet-operator-hosts}
 subjects: [{kind: ServiceAccount, name: posnet-operator, namespace: posnet-system}]
@@ -30,7 +30,7 @@ metadata:
   labels:
     app.kubernetes.io/name: posnet-operator
     app.kubernetes.io/instance: posnet
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: posnet
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: posnet-operator}
 subjects: [{kind: ServiceAccount, name: posnet-operator, namespace: posnet-system}]
@@ -43,7 +43,7 @@ metadata:
   labels:
     app.kubernetes.io/name: posnet-operator
     app.kubernetes.io/instance: posnet
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: posnet
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: posnet-operator}
 subjects: [{kind: ServiceAccount, name: posnet-operator, namespace: posnet-system}]

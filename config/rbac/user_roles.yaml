@@ -9,7 +9,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
     app.kubernetes.io/name: posnet-operator
     app.kubernetes.io/instance: posnet
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: posnet
 rules:
   - apiGroups: [posnet.dev]
@@ -24,7 +24,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-view: "true"
     app.kubernetes.io/name: posnet-operator
     app.kubernetes.io/instance: posnet
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: posnet
 rules:
   - apiGroups: [posnet.dev]

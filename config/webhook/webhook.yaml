@@ -7,7 +7,7 @@ metadata:
   labels:
     app.kubernetes.io/name: posnet-operator
     app.kubernetes.io/instance: posnet
-    app.kubernetes.io/version: "0.10.0"
+    app.kubernetes.io/version: "0.11.0"
     app.kubernetes.io/part-of: posnet
   annotations:
     # AKS would edit the namespaceSelector, and the next server-side apply would then conflict.

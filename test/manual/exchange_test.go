@@ -46,7 +46,7 @@ func startNetwork(t *testing.T) string {
 		Params:     genesis.Params{BlockReward: 1, Faucet: true, FaucetMax: 1_000_000, MaxUnsignedPerSecond: 100},
 		Validators: []genesis.Validator{{Name: "alice", Key: keys.Sign.Public(), VRFKey: keys.VRF.Public(), Stake: 100}},
 	}
-	n, err := node.Start(t.Context(), node.Options{Genesis: g, Keys: keys, Version: "0.10.0", Config: &config.Config{
+	n, err := node.Start(t.Context(), node.Options{Genesis: g, Keys: keys, Version: "0.11.0", Config: &config.Config{
 		Name: "alice", Listen: config.Listen{API: "127.0.0.1:0", P2P: "127.0.0.1:0"},
 		Builder:   config.Builder{When: "pool.size >= 3", Interval: config.Duration(time.Second), MaxRecords: 20_000, MaxBytes: 4 << 20},
 		Consensus: config.Consensus{ProposeTimeout: config.Duration(3 * time.Second)},

@@ -35,7 +35,7 @@ spec:
     # To test an image in a cluster, put it here. This is the default image under its full name.
     - name: rollout
       apply:
-        image: docker.io/posnet/posnet:0.10.0
+        image: docker.io/posnet/posnet:0.11.0
         builder: {interval: 200ms}
       for: 10m
       until: "restarts.alice >= 1 && restarts.bob >= 1 && restarts.carol >= 1 && restarts.dave >= 1 && lag == 0"

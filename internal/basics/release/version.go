@@ -5,4 +5,4 @@ package release
 //
 // The chart, the image, config and the npm package take theirs from charts/posnet/Chart.yaml, which Helm requires.
 // The tests of this package list each place that disagrees.
-const Version = "0.10.0"
+const Version = "0.11.0"
