@@ -21,6 +21,7 @@ import (
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/config"
+	"github.com/posnet/posnet/node/config/clockfile"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -39,17 +40,19 @@ const (
 	editedKind      = "edited"
 	checkpointsKind = "checkpoints"
 	backfillKind    = "backfill"
+	seededKind      = "seeded"
 
 	// Package test/clients tests these.
 	bookmarksKind = "bookmarks"
 	paymentsKind  = "payments"
 
 	// The tests in controllers/test open these.
-	hostsKind = "hosts"
-	moveKind  = "move"
-	resetKind = "reset"
-	lockKind  = "lock"
-	trialKind = "trial"
+	hostsKind      = "hosts"
+	moveKind       = "move"
+	resetKind      = "reset"
+	lockKind       = "lock"
+	trialKind      = "trial"
+	experimentKind = "experiment"
 )
 
 // firstWithKind has the first release with each kind of fixture. All later releases must have that kind, too.
@@ -70,6 +73,8 @@ var firstWithKind = map[string]string{
 	lockKind:        V060,
 	trialKind:       V070,
 	paymentsKind:    V090,
+	seededKind:      V0100,
+	experimentKind:  V0100,
 }
 
 func releasesWithKind(kind string) []Release {
@@ -281,9 +286,12 @@ func (f *fixture) startNode(validator string, configure func(*config.Config)) st
 	c.Peers = nil
 	configure(c)
 
-	options := node.Options{Genesis: f.genesis, Config: c, Keys: f.keys(validator)}
-	if f.kind == faultKind {
-		options.ConfigFile = file // it locates the fault file
+	offset, err := clockfile.Open(f.path(networkDir))
+	f.must(err)
+
+	options := node.Options{Genesis: f.genesis, Config: c, Keys: f.keys(validator), Offset: offset}
+	if f.kind == faultKind || f.kind == seededKind {
+		options.ConfigFile = file // it locates the files with faults and regions
 	}
 
 	n, err := node.Start(f.Context(), options)

@@ -33,7 +33,7 @@ func (f *fixture) openData(validator string) *store.Data {
 
 // The operator applies the encoded genesis to immutable objects.
 func TestGenesisKeepsItsEncoding(t *testing.T) {
-	kinds := []string{basicKind, dataKind, stakingKind, waitingKind, faultKind, archiveKind, editedKind, checkpointsKind}
+	kinds := []string{basicKind, dataKind, stakingKind, waitingKind, faultKind, archiveKind, editedKind, checkpointsKind, seededKind}
 
 	forEachFixture(t, kinds, func(f *fixture) {
 		if got := f.genesis.Encode(); !bytes.Equal(got, f.read(networkDir+"/genesis.json")) {

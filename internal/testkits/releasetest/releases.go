@@ -63,6 +63,12 @@
 // From 7adb0370 on, the status in RELEASE-move marks dave as moving, and there is one more kind. In RELEASE-payments, the three
 // clients and the posnet command have each written the pending records of a transfer and a mint to payments.json. The clients
 // store the time t as a string. The only block has all eight records.
+//
+// From 086faa81 on, there are two more:
+//
+//   - RELEASE-seeded has the seed 7, and regions. Its time is 336 hours ahead in the checkpoint "first", and 360 hours at its end.
+//   - RELEASE-experiment has objects like RELEASE-move, and regions. The test "run" is a finished run of an experiment, with a load.
+//     The test "running" is in its second step.
 package releasetest
 
 // Release is a commit whose stored data must keep opening.
@@ -85,6 +91,7 @@ const (
 	V070   = "cd8aacb8" // the first one whose nodes backfill draws, and whose bookmarks name a block
 	V080   = "5505d1ea" // the last one whose nodes prune by default
 	V090   = "7adb0370" // the first one whose nodes report who can vote, and whose clients store the time of a record as a string
+	V0100  = "086faa81" // the first one that stores moved time, seeds and regions
 )
 
 // All returns the releases, the oldest first. The tests of this package list the files that a new row needs.
@@ -101,6 +108,7 @@ func All() []Release {
 		{Commit: V070, Version: "0.7.0", ProtocolVersion: 3},
 		{Commit: V080, Version: "0.8.0", ProtocolVersion: 3},
 		{Commit: V090, Version: "0.9.0", ProtocolVersion: 3},
+		{Commit: V0100, Version: "0.10.0", ProtocolVersion: 3},
 	}
 }
 

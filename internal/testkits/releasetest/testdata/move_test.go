@@ -1,4 +1,4 @@
-// The writers move.sh, lock.sh, reset.sh and trial.sh add this file to the tests of a release's package controllers/test/apiserver.
+// The writers of objects, such as move.sh, add this file to the tests of a release's package controllers/test/apiserver.
 package apiserver
 
 import (
