@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/basics/jsonfile"
 	"github.com/posnet/posnet/node/config"
@@ -17,7 +18,7 @@ import (
 )
 
 const (
-	networkLabel = resources.LabelNetwork
+	networkLabel = v1alpha1.LabelNetwork
 	// revision stands for the hash of a pod template: there is one of each.
 	revision = "first"
 )
@@ -71,7 +72,7 @@ func (b *bench) startPods(ctx context.Context, number int, sets []appsv1.Statefu
 }
 
 func (b *bench) startPod(ctx context.Context, set *appsv1.StatefulSet, host, address string) (n fakeNode, err error) {
-	validator := set.Labels[resources.LabelValidator]
+	validator := set.Labels[v1alpha1.LabelValidator]
 	var secret corev1.Secret
 	if err := b.client.Get(ctx, client.ObjectKey{Namespace: namespace, Name: resources.KeysName(set.Labels[networkLabel], validator)}, &secret); err != nil {
 		return n, err

@@ -22,7 +22,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
-	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/control/hosts"
 )
 
@@ -69,7 +69,7 @@ func (podReader) List(_ context.Context, list client.ObjectList, _ ...client.Lis
 		sets.Items = make([]appsv1.StatefulSet, 2)
 		for replicas, network := range []string{"stopped", "on-0"} {
 			sets.Items[replicas].Spec.Replicas = new(int32(replicas))
-			sets.Items[replicas].Labels = map[string]string{resources.LabelNetwork: network}
+			sets.Items[replicas].Labels = map[string]string{v1alpha1.LabelNetwork: network}
 		}
 		return nil
 	}
@@ -77,7 +77,7 @@ func (podReader) List(_ context.Context, list client.ObjectList, _ ...client.Lis
 	pods := make([]corev1.Pod, 2)
 	for i := range pods {
 		pods[i].Spec.NodeName = strconv.Itoa(i)
-		pods[i].Labels = map[string]string{resources.LabelNetwork: "on-" + pods[i].Spec.NodeName}
+		pods[i].Labels = map[string]string{v1alpha1.LabelNetwork: "on-" + pods[i].Spec.NodeName}
 	}
 
 	list.(*corev1.PodList).Items = pods

@@ -5,6 +5,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/posnet/posnet/api/v1alpha1"
 )
 
 // affinity returns the affinity of the manifest. If the manifest has no rules for the distribution of pods, it adds terms.
@@ -32,11 +34,11 @@ func affinityTerm(network string, term spreadTerm) corev1.PodAffinityTerm {
 	selector := &metav1.LabelSelector{MatchLabels: podSelector(network)}
 	operator := metav1.LabelSelectorOpIn
 	if term.IsRest {
-		selector.MatchLabels[LabelRole] = RoleValidator
+		selector.MatchLabels[v1alpha1.LabelRole] = RoleValidator
 		operator = metav1.LabelSelectorOpNotIn
 	}
 	if len(term.Names) > 0 {
-		selector.MatchExpressions = []metav1.LabelSelectorRequirement{{Key: LabelValidator, Operator: operator, Values: term.Names}}
+		selector.MatchExpressions = []metav1.LabelSelectorRequirement{{Key: v1alpha1.LabelValidator, Operator: operator, Values: term.Names}}
 	}
 
 	if term.PerZone {
@@ -49,7 +51,7 @@ func affinityTerm(network string, term spreadTerm) corev1.PodAffinityTerm {
 func keepPlacement(desired, live *corev1.PodSpec) {
 	selectsRole := func(t corev1.WeightedPodAffinityTerm) bool {
 		selector := t.PodAffinityTerm.LabelSelector
-		return selector != nil && selector.MatchLabels[LabelRole] != ""
+		return selector != nil && selector.MatchLabels[v1alpha1.LabelRole] != ""
 	}
 
 	if terms := preferredTerms(desired); terms != nil && !slices.ContainsFunc(preferredTerms(live), selectsRole) {

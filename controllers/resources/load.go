@@ -16,12 +16,6 @@ import (
 	"github.com/posnet/posnet/internal/manifest/topology"
 )
 
-// LabelTest of the objects of a load generator is the name of its test.
-const LabelTest = "posnet.dev/test"
-
-// LabelTestUID of these objects is the UID of the test, which distinguishes it from an earlier one of its name.
-const LabelTestUID = "posnet.dev/test-uid"
-
 // loadTTL is how long the Job of a load generator remains after its pod has ended, in seconds. The operator
 // finds Jobs only through their pods, and an evicted pod is gone.
 const loadTTL = 5
@@ -36,15 +30,15 @@ func LoadName(test string) string { return test + "-load" }
 // nor the network has one.
 func Load(n *v1alpha1.PosNetwork, t *v1alpha1.PosTest, image string) []Object {
 	labels := NetworkLabels(n.Name)
-	labels[LabelComponent], labels[LabelTest] = "load", t.Name
-	labels[LabelTestUID] = string(t.UID)
+	labels[v1alpha1.LabelComponent], labels[v1alpha1.LabelTest] = "load", t.Name
+	labels[v1alpha1.LabelTestUID] = string(t.UID)
 	m := metav1.ObjectMeta{
 		Name: LoadName(t.Name), Namespace: t.Namespace, Labels: labels,
 		OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(t, v1alpha1.GroupVersion.WithKind(v1alpha1.TestKind))},
 	}
 	return []Object{
 		&networkingv1.NetworkPolicy{ObjectMeta: m, Spec: networkingv1.NetworkPolicySpec{
-			PodSelector: metav1.LabelSelector{MatchLabels: map[string]string{LabelTest: t.Name}},
+			PodSelector: metav1.LabelSelector{MatchLabels: map[string]string{v1alpha1.LabelTest: t.Name}},
 			PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress, networkingv1.PolicyTypeEgress},
 			Ingress:     []networkingv1.NetworkPolicyIngressRule{{Ports: []networkingv1.NetworkPolicyPort{policyPort(corev1.ProtocolTCP, PortAPI)}}},
 			Egress: []networkingv1.NetworkPolicyEgressRule{

@@ -63,7 +63,7 @@ func listOr[T any](list, fallback []T) []T {
 	return fallback
 }
 
-// encodeOverrides returns the value of AnnotationOverrides.
+// encodeOverrides returns the value of v1alpha1.AnnotationOverrides.
 func encodeOverrides(o *v1alpha1.Validator) string {
 	text, err := json.Marshal(o)
 	if err != nil {
@@ -77,7 +77,7 @@ func encodeOverrides(o *v1alpha1.Validator) string {
 // had none, or if the annotation is damaged.
 func ReadOverrides(set *appsv1.StatefulSet) v1alpha1.Validator {
 	var o v1alpha1.Validator
-	if json.Unmarshal([]byte(set.Annotations[AnnotationOverrides]), &o) != nil {
+	if json.Unmarshal([]byte(set.Annotations[v1alpha1.AnnotationOverrides]), &o) != nil {
 		return v1alpha1.Validator{}
 	}
 
@@ -91,8 +91,8 @@ func KeepOverrides(desired, live *appsv1.StatefulSet) {
 		return
 	}
 
-	delete(desired.Annotations, AnnotationOverrides)
-	if text := live.Annotations[AnnotationOverrides]; text != "" {
-		desired.Annotations[AnnotationOverrides] = text
+	delete(desired.Annotations, v1alpha1.AnnotationOverrides)
+	if text := live.Annotations[v1alpha1.AnnotationOverrides]; text != "" {
+		desired.Annotations[v1alpha1.AnnotationOverrides] = text
 	}
 }

@@ -23,7 +23,7 @@ func templateHashes(t testing.TB, in resources.Input) map[string]string {
 
 	hashes := map[string]string{}
 	for _, v := range objects(t, in).Validators {
-		hashes[v.Name] = v.StatefulSet.Annotations[resources.AnnotationTemplate]
+		hashes[v.Name] = v.StatefulSet.Annotations[v1alpha1.AnnotationTemplate]
 	}
 	return hashes
 }
@@ -136,7 +136,7 @@ func TestMergeOfTemplates(t *testing.T) {
 	if !reflect.DeepEqual(container.Env, env) {
 		t.Errorf("the environment is %v, want %v", container.Env, env)
 	}
-	if l := bob.Labels; l["team"] != "chain" || l["tier"] != "canary" || l[resources.LabelValidator] != "bob" {
+	if l := bob.Labels; l["team"] != "chain" || l["tier"] != "canary" || l[v1alpha1.LabelValidator] != "bob" {
 		t.Errorf("the labels are %v", l)
 	}
 	if len(container.Resources.Requests) > 0 || len(bob.Spec.NodeSelector) != 1 || bob.Spec.PriorityClassName != "high" {

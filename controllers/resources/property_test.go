@@ -57,7 +57,7 @@ func drawNetwork(rt *rapid.T) *v1alpha1.PosNetwork {
 	if err != nil {
 		rt.Fatalf("%v\n%s", err, text.String())
 	}
-	own := rapid.SampledFrom([]string{"team", resources.LabelNetwork, resources.LabelValidator, resources.LabelName, resources.LabelComponent})
+	own := rapid.SampledFrom([]string{"team", v1alpha1.LabelNetwork, v1alpha1.LabelValidator, v1alpha1.LabelName, v1alpha1.LabelComponent})
 	n.Spec.Template.Labels = rapid.MapOf(own, rapid.Just("custom")).Draw(rt, "labels")
 	n.Spec.Template.Annotations = rapid.MapOf(own, rapid.Just("custom")).Draw(rt, "annotations")
 	return withServerFields(n)
@@ -122,7 +122,7 @@ func checkMetadata(rt *rapid.T, n *v1alpha1.PosNetwork, o *resources.Objects) {
 			}
 		}
 		l := one.GetLabels()
-		if l[resources.LabelNetwork] != n.Name || l[resources.LabelManagedBy] != resources.ManagedBy || l[resources.LabelName] != "posnet" {
+		if l[v1alpha1.LabelNetwork] != n.Name || l[v1alpha1.LabelManagedBy] != resources.ManagedBy || l[v1alpha1.LabelName] != "posnet" {
 			rt.Fatalf("%s %s: labels %v", kind.Kind, one.GetName(), l)
 		}
 		_, isSecret := one.(*corev1.Secret)
@@ -134,7 +134,7 @@ func checkMetadata(rt *rapid.T, n *v1alpha1.PosNetwork, o *resources.Objects) {
 		}
 		if !owned {
 			checkGitOps(rt, one)
-		} else if !retained && l[resources.LabelInstance] != n.Name {
+		} else if !retained && l[v1alpha1.LabelInstance] != n.Name {
 			rt.Fatalf("%s %s: labels %v", kind.Kind, one.GetName(), l)
 		}
 	}
@@ -145,7 +145,7 @@ func checkMetadata(rt *rapid.T, n *v1alpha1.PosNetwork, o *resources.Objects) {
 // prunes it if the sources do not contain it.
 func checkGitOps(rt *rapid.T, o resources.Object) {
 	a := o.GetAnnotations()
-	if _, tracked := o.GetLabels()[resources.LabelInstance]; tracked ||
+	if _, tracked := o.GetLabels()[v1alpha1.LabelInstance]; tracked ||
 		!strings.Contains(a["argocd.argoproj.io/sync-options"], "Prune=false") || a["kustomize.toolkit.fluxcd.io/prune"] != "disabled" {
 		rt.Fatalf("%T %s may be pruned: labels %v, annotations %v", o, o.GetName(), o.GetLabels(), a)
 	}

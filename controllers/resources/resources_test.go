@@ -53,7 +53,7 @@ func TestForwardTo(t *testing.T) {
 		if s.Name == resources.APIName(want) {
 			want = "other"
 		}
-		if got := s.Spec.Selector[resources.LabelNetwork]; got != want {
+		if got := s.Spec.Selector[v1alpha1.LabelNetwork]; got != want {
 			t.Errorf("Service %s selects the pods of %s, want %s", s.Name, got, want)
 		}
 	}
@@ -93,7 +93,7 @@ func TestInvalidSecrets(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: "s"}, Data: map[string][]byte{tt.file: []byte(tt.text)}}
 			if tt.annotation != "" {
-				s.Annotations = map[string]string{resources.AnnotationKey: tt.annotation}
+				s.Annotations = map[string]string{v1alpha1.AnnotationKey: tt.annotation}
 			}
 			_, err := resources.ReadKeys(s)
 			if err == nil || !strings.Contains(err.Error(), tt.want) {
@@ -206,7 +206,7 @@ func TestServiceSelection(t *testing.T) {
 			in := input(t, network(t, tt.manifest))
 			in.FullNodeReady = tt.ready
 			for _, o := range objects(t, in).Shared {
-				if s, ok := o.(*corev1.Service); ok && s.Name == "alpha-api" && s.Spec.Selector[resources.LabelRole] != tt.want {
+				if s, ok := o.(*corev1.Service); ok && s.Name == "alpha-api" && s.Spec.Selector[v1alpha1.LabelRole] != tt.want {
 					t.Errorf("the selector is %v, want the role %q", s.Spec.Selector, tt.want)
 				}
 			}
@@ -230,10 +230,10 @@ func TestKeepRole(t *testing.T) {
 	if !reflect.DeepEqual(unchanged.Spec.Template, live.Spec.Template) {
 		t.Errorf("a change of stake changes the template to %+v", unchanged.Spec.Template)
 	}
-	if role := changed.Spec.Template.Labels[resources.LabelRole]; role != resources.RoleValidator {
+	if role := changed.Spec.Template.Labels[v1alpha1.LabelRole]; role != resources.RoleValidator {
 		t.Errorf("the role in a new template is %q", role)
 	}
-	delete(live.Spec.Template.Labels, resources.LabelRole) // by an earlier operator
+	delete(live.Spec.Template.Labels, v1alpha1.LabelRole) // by an earlier operator
 	again := set("1", "true")
 	resources.KeepRole(again, live)
 	if !reflect.DeepEqual(again.Spec.Template, live.Spec.Template) {

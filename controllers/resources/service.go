@@ -44,9 +44,9 @@ func apiService(in Input) *corev1.Service {
 	switch {
 	case n.Spec.API.ForwardTo != "", len(in.Budget.FullNodes) == 0:
 	case n.Spec.Console.Guests:
-		s.Spec.Selector[LabelRole] = RoleValidator
+		s.Spec.Selector[v1alpha1.LabelRole] = RoleValidator
 	case in.FullNodeReady:
-		s.Spec.Selector[LabelRole] = RoleFullNode
+		s.Spec.Selector[v1alpha1.LabelRole] = RoleFullNode
 	}
 	return s
 }

@@ -29,26 +29,30 @@ func statefulSet(in Input, node topology.Node, networkID types.Hash) *appsv1.Sta
 	template := podTemplate(in, node, byStake)
 	m := meta(n, StatefulSetName(n.Name, node.Name), ValidatorLabels(n.Name, node.Name))
 	m.Annotations = map[string]string{
-		AnnotationKey: node.Keys.Sign.String(), AnnotationVRFKey: node.Keys.VRF.String(), AnnotationTemplate: templateHash(&template),
-		AnnotationNetworkID: networkID.String(), AnnotationDefaultImage: in.Image,
+		v1alpha1.AnnotationKey:          node.Keys.Sign.String(),
+		v1alpha1.AnnotationVRFKey:       node.Keys.VRF.String(),
+		v1alpha1.AnnotationTemplate:     templateHash(&template),
+		v1alpha1.AnnotationNetworkID:    networkID.String(),
+		v1alpha1.AnnotationDefaultImage: in.Image,
 	}
 	if node.Overrides != nil {
-		m.Annotations[AnnotationOverrides] = encodeOverrides(node.Overrides)
+		m.Annotations[v1alpha1.AnnotationOverrides] = encodeOverrides(node.Overrides)
 	}
 
 	// These are not part of the hash, see KeepRole.
 	own := in
 	own.Network = withOverrides(n, node.Overrides)
 	template.Spec.Affinity = affinity(own, append(byStake, spreadByCount(in.Genesis.Validators)...))
-	template.Labels[LabelRole] = in.role(node.Name)
+	template.Labels[v1alpha1.LabelRole] = in.role(node.Name)
 
+	selector := labels.Merge(podSelector(n.Name), map[string]string{v1alpha1.LabelValidator: node.Name})
 	return &appsv1.StatefulSet{
 		TypeMeta:   metav1.TypeMeta{APIVersion: "apps/v1", Kind: "StatefulSet"},
 		ObjectMeta: m,
 		Spec: appsv1.StatefulSetSpec{
 			Replicas:            &replicas,
 			ServiceName:         NodesName(n.Name),
-			Selector:            &metav1.LabelSelector{MatchLabels: labels.Merge(podSelector(n.Name), map[string]string{LabelValidator: node.Name})},
+			Selector:            &metav1.LabelSelector{MatchLabels: selector},
 			Template:            template,
 			PodManagementPolicy: appsv1.ParallelPodManagement,
 			UpdateStrategy: appsv1.StatefulSetUpdateStrategy{
@@ -68,9 +72,9 @@ func KeepRole(desired, live *appsv1.StatefulSet) {
 		return
 	}
 	keepPlacement(&desired.Spec.Template.Spec, &live.Spec.Template.Spec)
-	delete(desired.Spec.Template.Labels, LabelRole)
-	if role := live.Spec.Template.Labels[LabelRole]; role != "" {
-		desired.Spec.Template.Labels[LabelRole] = role
+	delete(desired.Spec.Template.Labels, v1alpha1.LabelRole)
+	if role := live.Spec.Template.Labels[v1alpha1.LabelRole]; role != "" {
+		desired.Spec.Template.Labels[v1alpha1.LabelRole] = role
 	}
 }
 
@@ -82,7 +86,7 @@ func HoldRevision(s *appsv1.StatefulSet) {
 
 // HasTemplate reports whether the desired template was applied to a StatefulSet.
 func HasTemplate(live, desired *appsv1.StatefulSet) bool {
-	return live.Annotations[AnnotationTemplate] == desired.Annotations[AnnotationTemplate]
+	return live.Annotations[v1alpha1.AnnotationTemplate] == desired.Annotations[v1alpha1.AnnotationTemplate]
 }
 
 // IsHeld reports whether HoldRevision was applied to a StatefulSet.
@@ -91,7 +95,7 @@ func IsHeld(live *appsv1.StatefulSet) bool {
 	return u != nil && u.Partition != nil && *u.Partition > 0
 }
 
-// templateHash returns the value of AnnotationTemplate.
+// templateHash returns the value of v1alpha1.AnnotationTemplate.
 func templateHash(t *corev1.PodTemplateSpec) string {
 	text, err := json.Marshal(t)
 	if err != nil {

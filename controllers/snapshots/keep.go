@@ -11,9 +11,6 @@ import (
 	"github.com/posnet/posnet/controllers/resources"
 )
 
-// annotationKept marks the ConfigMap of a snapshot that no PosSnapshot may own.
-const annotationKept = "posnet.dev/kept"
-
 // FindContent returns the metadata of a snapshot's ConfigMap, or nil if there is none.
 func FindContent(ctx context.Context, apiReader client.Reader, namespace, name string) (*metav1.PartialObjectMetadata, error) {
 	content := &metav1.PartialObjectMetadata{}
@@ -31,7 +28,7 @@ func Keep(ctx context.Context, c client.Writer, content *metav1.PartialObjectMet
 	read := &corev1.ConfigMap{ObjectMeta: content.ObjectMeta}
 	kept := read.DeepCopy()
 	kept.OwnerReferences = nil
-	metav1.SetMetaDataAnnotation(&kept.ObjectMeta, annotationKept, "true")
+	metav1.SetMetaDataAnnotation(&kept.ObjectMeta, v1alpha1.AnnotationKept, "true")
 
 	return c.Patch(ctx, kept, client.MergeFromWithOptions(read, client.MergeFromWithOptimisticLock{}), client.FieldOwner(resources.ManagedBy))
 }

@@ -34,9 +34,6 @@ import (
 // defaultRetryInterval is the interval at which snapshots that are not ready are reconciled.
 const defaultRetryInterval = 10 * time.Second
 
-// labelSnapshot of a ConfigMap is the name of its PosSnapshot.
-const labelSnapshot = "posnet.dev/snapshot"
-
 // Reconciler reconciles PosSnapshots.
 type Reconciler struct {
 	client        client.Client // reads from the cache, which has no content of snapshots
@@ -70,7 +67,7 @@ func Add(m manager.Manager, monitor *nodemonitor.Monitor, retryInterval time.Dur
 
 // snapshotOf uses the label of a ConfigMap, because one that is kept has no owner.
 func snapshotOf(_ context.Context, configMap client.Object) []ctrl.Request {
-	name, exists := configMap.GetLabels()[labelSnapshot]
+	name, exists := configMap.GetLabels()[v1alpha1.LabelSnapshot]
 	if !exists {
 		return nil
 	}
@@ -205,7 +202,7 @@ func (r *Reconciler) findSource(ctx context.Context, s *v1alpha1.PosSnapshot) (s
 }
 
 func labels(s *v1alpha1.PosSnapshot) map[string]string {
-	return map[string]string{resources.LabelName: "posnet", resources.LabelManagedBy: resources.ManagedBy, labelSnapshot: s.Name}
+	return map[string]string{v1alpha1.LabelName: "posnet", v1alpha1.LabelManagedBy: resources.ManagedBy, v1alpha1.LabelSnapshot: s.Name}
 }
 
 func owners(s *v1alpha1.PosSnapshot) []metav1.OwnerReference {
@@ -228,7 +225,7 @@ func (r *Reconciler) createConfigMap(ctx context.Context, s *v1alpha1.PosSnapsho
 // adopt makes a snapshot the owner of a ConfigMap that was created before, and the ConfigMap
 // immutable. It leaves one that is kept.
 func (r *Reconciler) adopt(ctx context.Context, s *v1alpha1.PosSnapshot, c *corev1.ConfigMap) error {
-	if metav1.IsControlledBy(c, s) || metav1.HasAnnotation(c.ObjectMeta, annotationKept) {
+	if metav1.IsControlledBy(c, s) || metav1.HasAnnotation(c.ObjectMeta, v1alpha1.AnnotationKept) {
 		return nil
 	}
 	u := &unstructured.Unstructured{Object: map[string]any{"immutable": true}}

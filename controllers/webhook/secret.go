@@ -10,11 +10,13 @@ import (
 	applycorev1 "k8s.io/client-go/applyconfigurations/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
+
+	"github.com/posnet/posnet/api/v1alpha1"
 )
 
 // helmKeys are the label and the annotations by which Helm recognizes an object of a release. The other labels have
 // the version of the chart, and would be a conflict in the next upgrade.
-var helmKeys = []string{"app.kubernetes.io/managed-by", "meta.helm.sh/release-name", "meta.helm.sh/release-namespace"}
+var helmKeys = []string{v1alpha1.LabelManagedBy, "meta.helm.sh/release-name", "meta.helm.sh/release-namespace"}
 
 // restoreSecret replaces a missing Secret with an empty one, which the rotator fills.
 func (o Options) restoreSecret(ctx context.Context, m manager.Manager) error {

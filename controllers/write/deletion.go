@@ -10,7 +10,6 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/apply"
-	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/state"
 )
@@ -21,9 +20,9 @@ func (w *Writer) deleteEmptyChain(ctx context.Context, cluster *state.Cluster, o
 
 	// The annotation goes first, so that the next operator completes a deletion that is interrupted.
 	authority := state.Find[*corev1.Secret](cluster, resources.AuthorityName(cluster.Network.Name))
-	if authority != nil && authority.Annotations[lifecycle.AnnotationGivenUp] == "" {
+	if authority != nil && authority.Annotations[v1alpha1.AnnotationGivenUp] == "" {
 		givenUp := authority.DeepCopy()
-		metav1.SetMetaDataAnnotation(&givenUp.ObjectMeta, lifecycle.AnnotationGivenUp, "true")
+		metav1.SetMetaDataAnnotation(&givenUp.ObjectMeta, v1alpha1.AnnotationGivenUp, "true")
 
 		patch := client.MergeFromWithOptions(authority, client.MergeFromWithOptimisticLock{})
 		if !out.Succeeded(w.Applier.Patch(ctx, givenUp, patch)) {

@@ -31,8 +31,8 @@
 // python_api.py parses client/python. It reads the public modules, the names in their __all__, and the entry points.
 // Of a pytest plugin, it reads the fixtures, markers and options. -npm=false and -python=false omit these packages.
 //
-// The key of a label or annotation below posnet.dev must be a constant, or be composed from a prefix in the same
-// package. For prefix + row.Key, the check reads each literal of the row's type. Comments and messages do not count.
+// The keys of labels and annotations below posnet.dev are the literals in api/v1alpha1/labels.go. A literal that begins
+// like a key fails in any other file that users run.
 //
 // A command declares its JSON output with the type of its flag --output: an output.Format[receipt] prints only a
 // receipt. A result with several forms embeds output.OneOf. The check reads the fields from these types and their tags.

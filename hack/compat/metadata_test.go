@@ -2,55 +2,41 @@ package main
 
 import (
 	"errors"
-	"strings"
+	"fmt"
 	"testing"
 )
 
-const metadataSource = `package labels
-	// annotationRun is "posnet.dev/run".
-	const annotationRun = "posnet.dev/run"
-	const labelRole = "posnet.dev/role"
+const metadataSource = `package v1alpha1
+	// AnnotationRun is "posnet.dev/run".
+	const AnnotationRun = "posnet.dev/run"
+	const AnnotationSeed = "report.posnet.dev/seed"
 	const prefix = "report.posnet.dev/"
 	const version = "posnet.dev/v1alpha1"
-	const hint = "posnet.dev/run is invalid"
-	var labelTest = v1alpha1.GroupVersion.Group + "/test"
-
-	type Fact struct{ Label, Key string }
-	var facts = []Fact{{"the seed", "seed"}, {Key: "logs"}}
-
-	func annotate(f Fact) {
-		set(prefix+f.Key, labels["posnet.dev/role"])
-		set(prefix+"output", "")
-		fail("remove " + "posnet.dev/run", prefix + "output" + " is too long")
-	}`
+	const hint = "posnet.dev/run is invalid"`
 
 func TestMetadataKeys(t *testing.T) {
-	checkChanges(t, metadataSource, fileReader("labels.go", features.addMetadataKeys), map[string]change{
+	checkChanges(t, metadataSource, fileReader(keysFile, features.addMetadataKeys), map[string]change{
 		"new key":          {"const hint", `const extra = "posnet.dev/extra"; const hint`, ""},
-		"new row":          {`{Key:`, `{Key: "note"}, {Key:`, ""},
-		"name of constant": {"annotationRun", "runKey", ""},
-		"new prefix":       {`= "posnet.dev/run"`, `= group + "run"; const group = "posnet.dev/"`, ""},
-		"other column":     {"the seed", "a seed", ""},
+		"name of constant": {"AnnotationRun", "RunKey", ""},
 		"API version":      {"/v1alpha1", "/v1", ""},
 
 		"only mentioned": {`= "posnet.dev/run"`, `= "posnet.dev/state"`, "key posnet.dev/run: removed"},
 		"prefix":         {"report.", "result.", "key report.posnet.dev/seed: removed"},
-		"suffix":         {`prefix+"output"`, `prefix+"text"`, "key report.posnet.dev/output: removed"},
-		"after group":    {"/test", "/check", "key posnet.dev/test: removed"},
-		"row":            {`"seed"`, `"random"`, "key report.posnet.dev/seed: removed"},
-		"keyed row":      {`"logs"`, `"files"`, "key report.posnet.dev/logs: removed"},
+		"deleted":        {`const AnnotationSeed = "report.posnet.dev/seed"`, "", "key report.posnet.dev/seed: removed"},
 	})
 }
 
 func TestUndeclaredMetadataKeys(t *testing.T) {
-	for name, c := range map[string]change{
-		"only read":    {old: `= "posnet.dev/role"`, new: `= "posnet.dev/kind"`},
-		"computed":     {old: "f.Key", new: "name()"},
-		"computed row": {old: `"logs"`, new: "name()"},
+	for text, want := range map[string]error{
+		"posnet.dev/role":        errKeyNotDeclared,
+		"posnet.dev/network=":    errKeyNotDeclared,
+		"report.posnet.dev/":     errKeyNotDeclared,
+		"posnet.dev/v1alpha1":    nil,
+		"remove posnet.dev/mine": nil,
 	} {
-		source := treeWith(t, "labels.go", strings.ReplaceAll(metadataSource, c.old, c.new))
-		if err := (features{}).addMetadataKeys(source); !errors.Is(err, errKeyNotDeclared) {
-			t.Errorf("%s: got the error %v, want %v", name, err, errKeyNotDeclared)
+		source := treeWith(t, "pods.go", fmt.Sprintf("package pods; var text = %q", text))
+		if err := (features{}).addMetadataKeys(source); !errors.Is(err, want) {
+			t.Errorf("%s: got the error %v, want %v", text, err, want)
 		}
 	}
 }

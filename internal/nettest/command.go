@@ -23,12 +23,9 @@ const (
 	CommandExited CommandState = "exited"
 )
 
-// CommandAnnotation of a PosTest passes a CommandState to the operator, followed by a space and any text. The state
-// CommandRunning expires if the value does not change for CommandTTL, so that a killed client holds no test forever.
-const (
-	CommandAnnotation = "posnet.dev/command"
-	CommandTTL        = time.Minute
-)
+// CommandTTL ends the state CommandRunning if v1alpha1.AnnotationCommand does not change, so that a killed client holds no test forever.
+// That annotation passes a CommandState to the operator.
+const CommandTTL = time.Minute
 
 // checkSettlement exists in a test that waits for a command. Its time and height are those of the first final check
 // after the exit.

@@ -147,7 +147,7 @@ func (n *network) delete(t *testing.T) {
 	ctx := context.WithoutCancel(t.Context())
 	gone := &v1alpha1.PosNetwork{ObjectMeta: metav1.ObjectMeta{Namespace: n.key.Namespace, Name: n.key.Name}}
 	must(t, client.IgnoreNotFound(n.kube.Delete(ctx, gone, client.PropagationPolicy(metav1.DeletePropagationForeground))))
-	ours := []client.DeleteAllOfOption{client.InNamespace(n.key.Namespace), client.MatchingLabels{resources.LabelNetwork: n.key.Name}}
+	ours := []client.DeleteAllOfOption{client.InNamespace(n.key.Namespace), client.MatchingLabels{v1alpha1.LabelNetwork: n.key.Name}}
 	for _, kind := range []client.Object{&corev1.PersistentVolumeClaim{}, &corev1.Secret{}, &corev1.ConfigMap{}} {
 		must(t, n.kube.DeleteAllOf(ctx, kind, ours...))
 	}
@@ -188,7 +188,7 @@ func isPodReady(pod *corev1.Pod) bool {
 func (n *network) podIncarnations(t *testing.T) map[string]string {
 	t.Helper()
 	var pods corev1.PodList
-	must(t, n.kube.List(withTimeout(t, testTimeout), &pods, client.InNamespace(n.key.Namespace), client.MatchingLabels{resources.LabelNetwork: n.key.Name}))
+	must(t, n.kube.List(withTimeout(t, testTimeout), &pods, client.InNamespace(n.key.Namespace), client.MatchingLabels{v1alpha1.LabelNetwork: n.key.Name}))
 	incarnations := map[string]string{}
 	for _, pod := range pods.Items {
 		restarts := int32(0)

@@ -229,7 +229,7 @@ func TestDriftCorrection(t *testing.T) {
 		"patch Secret": func() {
 			s := r.get("Secret", "alpha-alice-keys")
 			r.edit(s, func() {
-				s.SetLabels(map[string]string{resources.LabelManagedBy: resources.ManagedBy, resources.LabelNetwork: "alpha"})
+				s.SetLabels(map[string]string{v1alpha1.LabelManagedBy: resources.ManagedBy, v1alpha1.LabelNetwork: "alpha"})
 			})
 		},
 	}
@@ -311,7 +311,7 @@ func TestImageRewritePolicy(t *testing.T) {
 func TestForeignVolumeClaim(t *testing.T) {
 	r := newTestApplier(t, quickstart)
 	foreign := &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: r.network.Namespace, Name: "data-alpha-alice-0", Labels: map[string]string{resources.LabelInstance: "alpha"}},
+		ObjectMeta: metav1.ObjectMeta{Namespace: r.network.Namespace, Name: "data-alpha-alice-0", Labels: map[string]string{v1alpha1.LabelInstance: "alpha"}},
 		Spec: corev1.PersistentVolumeClaimSpec{
 			AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 			Resources:   corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("1Gi")}},
@@ -334,7 +334,7 @@ func TestNameConflicts(t *testing.T) {
 	meta := func(name string, labels map[string]string) metav1.ObjectMeta {
 		return metav1.ObjectMeta{Namespace: r.network.Namespace, Name: name, Labels: labels}
 	}
-	other := map[string]string{resources.LabelManagedBy: resources.ManagedBy, resources.LabelNetwork: "al"}
+	other := map[string]string{v1alpha1.LabelManagedBy: resources.ManagedBy, v1alpha1.LabelNetwork: "al"}
 	owned := meta("alpha-peers", nil)
 	owned.OwnerReferences = []metav1.OwnerReference{{APIVersion: "apps/v1", Kind: "Deployment", Name: "web", UID: "1", Controller: ptr(true)}}
 	foreign := map[string]client.Object{
@@ -381,7 +381,7 @@ func TestRetainedObjects(t *testing.T) {
 	r.network.UID = "00000000-0000-4000-8000-000000000002"
 	retained := r.desired("Secret", "alpha-alice-keys")
 	retained.(*corev1.Secret).Data = map[string][]byte{"keys.json": []byte("fresh")}
-	retained.GetAnnotations()[resources.AnnotationKey] = "fresh"
+	retained.GetAnnotations()[v1alpha1.AnnotationKey] = "fresh"
 	got, err := r.CreateOnce(t.Context(), r.network, retained, nil)
 	if err != nil {
 		t.Fatal(err)

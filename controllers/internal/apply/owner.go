@@ -36,7 +36,7 @@ func (e *OwnerError) Error() string {
 func checkOwner(n *v1alpha1.PosNetwork, kind string, live client.Object) error {
 	owner := metav1.GetControllerOf(live)
 	labels := live.GetLabels()
-	hasLabels := labels[resources.LabelManagedBy] == resources.ManagedBy && labels[resources.LabelNetwork] == n.Name
+	hasLabels := labels[v1alpha1.LabelManagedBy] == resources.ManagedBy && labels[v1alpha1.LabelNetwork] == n.Name
 	err := &OwnerError{Kind: kind, Name: live.GetName()}
 	switch {
 	case owner != nil && owner.UID == n.UID:
@@ -45,8 +45,8 @@ func checkOwner(n *v1alpha1.PosNetwork, kind string, live client.Object) error {
 		err.IsTerminating = true
 	case owner != nil:
 		err.Owner = fmt.Sprintf("is owned by %s %s", owner.Kind, owner.Name)
-	case labels[resources.LabelNetwork] != "" && labels[resources.LabelNetwork] != n.Name:
-		err.Owner = "belongs to network " + labels[resources.LabelNetwork]
+	case labels[v1alpha1.LabelNetwork] != "" && labels[v1alpha1.LabelNetwork] != n.Name:
+		err.Owner = "belongs to network " + labels[v1alpha1.LabelNetwork]
 	case !hasLabels:
 		err.Owner = "does not belong to this network"
 	case live.GetDeletionTimestamp().IsZero():

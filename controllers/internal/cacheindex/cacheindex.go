@@ -11,7 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
-	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/api/v1alpha1"
 )
 
 const networkField = "network"
@@ -24,7 +24,7 @@ func OfNetwork(name string) client.ListOption { return client.MatchingFields{net
 func Source(cache client.FieldIndexer, kind client.Object) source.Source {
 	return source.Func(func(ctx context.Context, _ workqueue.TypedRateLimitingInterface[reconcile.Request]) error {
 		err := cache.IndexField(ctx, kind, networkField, func(o client.Object) []string {
-			return []string{o.GetLabels()[resources.LabelNetwork]}
+			return []string{o.GetLabels()[v1alpha1.LabelNetwork]}
 		})
 		if err != nil && ctx.Err() == nil {
 			return fmt.Errorf("index %T by network: %w", kind, err)

@@ -14,7 +14,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/testkits/await"
 )
 
@@ -24,7 +24,7 @@ func newLargeSet(word string) *appsv1.StatefulSet {
 	values := slices.Repeat([]string{word}, minSharedBytes)
 
 	set := &appsv1.StatefulSet{}
-	set.Annotations = map[string]string{resources.AnnotationOverrides: text + "own"}
+	set.Annotations = map[string]string{v1alpha1.AnnotationOverrides: text + "own"}
 	set.Spec.Template.Annotations = map[string]string{"note": text}
 	set.Spec.Template.Spec = corev1.PodSpec{
 		NodeSelector:              map[string]string{"pool": text},
@@ -51,7 +51,7 @@ func addresses(set *appsv1.StatefulSet) []string {
 	pod := set.Spec.Template.Spec
 
 	return strings.Fields(fmt.Sprintf("%p %p %p %p %p %p", pod.Affinity, pod.NodeSelector, pod.Tolerations, pod.TopologySpreadConstraints,
-		unsafe.StringData(set.Spec.Template.Annotations["note"]), unsafe.StringData(set.Annotations[resources.AnnotationOverrides])))
+		unsafe.StringData(set.Spec.Template.Annotations["note"]), unsafe.StringData(set.Annotations[v1alpha1.AnnotationOverrides])))
 }
 
 func TestEqualValuesAreShared(t *testing.T) {

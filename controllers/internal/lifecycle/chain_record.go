@@ -5,14 +5,13 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-)
 
-// AnnotationChainRecord of the authority's Secret is a ChainRecord in JSON. Unlike a status, it is part of each backup.
-const AnnotationChainRecord = "posnet.dev/chain-record"
+	"github.com/posnet/posnet/api/v1alpha1"
+)
 
 // ChainRecord is what the operator knows of the blocks of a chain. A time is left out until its event has happened.
 //
-// A stored record overrides resources.AnnotationStarted, which also marks each restored or retained Secret without blocks.
+// A stored record overrides v1alpha1.AnnotationStarted, which also marks each restored or retained Secret without blocks.
 type ChainRecord struct {
 	// StartedBy is a time at which the chain had a block. It is usually that of a block, so no other clock is involved.
 	StartedBy time.Time `json:"startedBy,omitzero"`
@@ -30,7 +29,7 @@ func (r ChainRecord) IsLost() bool { return !r.LostAt.IsZero() }
 
 func (r ChainRecord) hasAcknowledgement() bool { return !r.Acknowledged.IsZero() }
 
-// String returns the value of AnnotationChainRecord.
+// String returns the value of v1alpha1.AnnotationChainRecord.
 func (r ChainRecord) String() string {
 	text, err := json.Marshal(r)
 	if err != nil {
@@ -42,7 +41,7 @@ func (r ChainRecord) String() string {
 
 // readChainRecord treats an unreadable record as a missing one, so that it is replaced.
 func readChainRecord(authority *corev1.Secret) (r ChainRecord, exists bool) {
-	if err := json.Unmarshal([]byte(authority.Annotations[AnnotationChainRecord]), &r); err != nil {
+	if err := json.Unmarshal([]byte(authority.Annotations[v1alpha1.AnnotationChainRecord]), &r); err != nil {
 		return ChainRecord{}, false
 	}
 

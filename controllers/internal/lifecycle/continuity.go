@@ -101,7 +101,7 @@ func (c Continuity) Check() ContinuityCheck {
 	}
 
 	// The state follows an acknowledgement only once that is stored. Otherwise an outdated Secret would repeat the loss.
-	isAcknowledged := c.Network.Annotations[conditions.AnnotationAcknowledgedLoss] == LossID(record.LostAt)
+	isAcknowledged := c.Network.Annotations[v1alpha1.AnnotationAcknowledgedLoss] == LossID(record.LostAt)
 	if record.IsLost() && isAcknowledged && check.CanBeginAgain() {
 		record = ChainRecord{Acknowledged: record.LostAt}
 	}
@@ -114,7 +114,7 @@ func (c Continuity) Check() ContinuityCheck {
 	return check
 }
 
-// LossID returns the value of conditions.AnnotationAcknowledgedLoss for a loss. No value hides a later loss.
+// LossID returns the value of v1alpha1.AnnotationAcknowledgedLoss for a loss. No value hides a later loss.
 func LossID(lostAt time.Time) string { return lostAt.UTC().Format(time.RFC3339) }
 
 // newLossTime differs from the last acknowledged loss, also within one second.
@@ -170,7 +170,7 @@ func (c Continuity) findEarlierStart(hasRecord bool, reported ChainState) (start
 	}
 
 	// These releases add the annotation to each Secret that they take over. So it counts only if it came with the Secret.
-	if !hasRecord && reported == ChainUnverified && c.Authority.Annotations[resources.AnnotationStarted] != "" {
+	if !hasRecord && reported == ChainUnverified && c.Authority.Annotations[v1alpha1.AnnotationStarted] != "" {
 		return c.takeoverTime(), true
 	}
 	return time.Time{}, false

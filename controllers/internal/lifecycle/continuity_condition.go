@@ -59,7 +59,7 @@ func (c ContinuityCheck) lossMessage(n *v1alpha1.PosNetwork) string {
 			strings.Join(c.Awaited, ", "), remedies)
 	}
 
-	const annotation = conditions.AnnotationAcknowledgedLoss
+	const annotation = v1alpha1.AnnotationAcknowledgedLoss
 	message := "the chain has lost its blocks: its nodes have started with empty volumes. "
 	if value, exists := n.Annotations[annotation]; exists && value != LossID(c.LostAt) {
 		message += fmt.Sprintf("The annotation %s has the value %.40q, which is not the time of this loss. ", annotation, value)

@@ -8,7 +8,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/internal/control/nodemonitor"
 	"github.com/posnet/posnet/internal/manifest/topology"
@@ -45,7 +44,7 @@ func newRestore(nodes ...nodemonitor.Node) *Continuity {
 
 	secret := f.object("alpha-authority").(*corev1.Secret)
 	secret.CreationTimestamp = metav1.NewTime(at(secretRestoredAt))
-	secret.Annotations = map[string]string{AnnotationCreatedFor: "earlier", resources.AnnotationStarted: "true"}
+	secret.Annotations = map[string]string{v1alpha1.AnnotationCreatedFor: "earlier", v1alpha1.AnnotationStarted: "true"}
 
 	c := &Continuity{Cluster: f.Cluster, Authority: secret, Genesis: f.genesis, Poll: &nodemonitor.Snapshot{Nodes: nodes}, Now: at(checkedAt)}
 	c.Keys = map[string]topology.Keys{"a": {}, "b": {}, "c": {}}
@@ -58,7 +57,7 @@ func newRestore(nodes ...nodemonitor.Node) *Continuity {
 }
 
 func (c *Continuity) store(r ChainRecord) {
-	c.Authority.Annotations[AnnotationChainRecord] = r.String()
+	c.Authority.Annotations[v1alpha1.AnnotationChainRecord] = r.String()
 }
 
 func (c *Continuity) report(state ChainState, second int64) {
@@ -119,8 +118,8 @@ func TestLossNeedsANodeThatIsLeaving(t *testing.T) {
 func TestEvidenceOfAStart(t *testing.T) {
 	hasOlderPod := func(c *Continuity) { c.Pods["a"].CreationTimestamp = metav1.NewTime(at(networkRestoredAt - 1)) }
 	isRetained := func(c *Continuity) { c.Authority.CreationTimestamp = metav1.NewTime(at(genesisAt + 1)) }
-	isOwn := func(c *Continuity) { c.Authority.Annotations[AnnotationCreatedFor] = "current" }
-	isUnmarked := func(c *Continuity) { delete(c.Authority.Annotations, resources.AnnotationStarted) }
+	isOwn := func(c *Continuity) { c.Authority.Annotations[v1alpha1.AnnotationCreatedFor] = "current" }
+	isUnmarked := func(c *Continuity) { delete(c.Authority.Annotations, v1alpha1.AnnotationStarted) }
 	hasEmptyRecord := func(c *Continuity) { c.store(ChainRecord{}) }
 	isUpgraded := func(c *Continuity) { c.Network.Status.NetworkID = "id" }
 	isWaiting := func(c *Continuity) { c.report(ChainUnverified, networkRestoredAt) }
@@ -156,7 +155,7 @@ func TestEvidenceOfAStart(t *testing.T) {
 		},
 	} {
 		c := newRestore()
-		delete(c.Authority.Annotations, AnnotationChainRecord)
+		delete(c.Authority.Annotations, v1alpha1.AnnotationChainRecord)
 		for _, change := range tt.changes {
 			change(c)
 		}
@@ -172,7 +171,7 @@ func TestLossIsRemembered(t *testing.T) {
 	lost := ChainRecord{StartedBy: at(recordedAt), LostAt: at(lostAt)}
 	acknowledged := ChainRecord{Acknowledged: at(lostAt)}
 	acknowledge := func(c *Continuity, second int64) {
-		c.Network.Annotations = map[string]string{conditions.AnnotationAcknowledgedLoss: LossID(at(second))}
+		c.Network.Annotations = map[string]string{v1alpha1.AnnotationAcknowledgedLoss: LossID(at(second))}
 	}
 
 	for name, tt := range map[string]struct {

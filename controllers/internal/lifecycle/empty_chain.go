@@ -30,7 +30,7 @@ type ChainHistory struct {
 
 // AuthorityShowsBlocks reports whether the chain in the Secret of the authority may have a block.
 func AuthorityShowsBlocks(n *v1alpha1.PosNetwork, authority *corev1.Secret) bool {
-	return n.Status.Height > 0 || authority.Annotations[resources.AnnotationStarted] != "" || !isCreatedFor(authority, n)
+	return n.Status.Height > 0 || authority.Annotations[v1alpha1.AnnotationStarted] != "" || !isCreatedFor(authority, n)
 }
 
 // PollShowsBlocks reports whether a node had a block at a poll, which may be nil.
@@ -113,12 +113,8 @@ func (h *ChainHistory) hasQuorumStarted() bool {
 	return quorum.IsReached(started, total)
 }
 
-// AnnotationGivenUp of the authority's Secret is set before the first deletion of an empty chain. Its keys are then gone,
-// so the replacement must also be completed after a revert of the edit. It is no proof that the chain is still empty.
-const AnnotationGivenUp = "posnet.dev/given-up"
-
 func (c Cluster) isGivenUp() bool {
-	return slices.ContainsFunc(c.data(), func(o resources.Object) bool { return o.GetAnnotations()[AnnotationGivenUp] != "" })
+	return slices.ContainsFunc(c.data(), func(o resources.Object) bool { return o.GetAnnotations()[v1alpha1.AnnotationGivenUp] != "" })
 }
 
 // NeedsNewGenesis reports whether a network without blocks must start again with a new genesis: validators were removed

@@ -7,11 +7,12 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
 )
 
 func (f *fixture) createdFor(secret, uid string) {
-	f.object(secret).SetAnnotations(map[string]string{AnnotationCreatedFor: uid})
+	f.object(secret).SetAnnotations(map[string]string{v1alpha1.AnnotationCreatedFor: uid})
 }
 
 func TestAuthorityShowsBlocks(t *testing.T) {
@@ -27,7 +28,7 @@ func TestAuthorityShowsBlocks(t *testing.T) {
 		}, false},
 		"a height in the status": {func(f *fixture) { f.Network.Status.Height = 1 }, true},
 		"marked as started": {func(f *fixture) {
-			f.object(secret).SetAnnotations(map[string]string{resources.AnnotationStarted: "true"})
+			f.object(secret).SetAnnotations(map[string]string{v1alpha1.AnnotationStarted: "true"})
 		}, true},
 		"adopted from another":     {func(f *fixture) { f.createdFor(secret, "earlier") }, true},
 		"retained by old releases": {func(f *fixture) { f.orphan(secret) }, true},
@@ -155,7 +156,7 @@ func TestNeedsNewGenesis(t *testing.T) {
 			in.history.Observe(in.Cluster, in.genesis, false)
 			in.Network.Spec.Validators = in.Network.Spec.Validators[:2]
 			if isGivenUp {
-				in.object("alpha-authority").SetAnnotations(map[string]string{AnnotationGivenUp: "true"})
+				in.object("alpha-authority").SetAnnotations(map[string]string{v1alpha1.AnnotationGivenUp: "true"})
 			}
 
 			tt.change(&in)

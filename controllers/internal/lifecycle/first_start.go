@@ -8,7 +8,6 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/health"
-	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/control/nodemonitor"
 	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/node/config"
@@ -58,5 +57,5 @@ func (f FirstStart) mayHaveSigned(n topology.Node) bool {
 
 // IsRestored reports whether the ConfigMap of the peers is from a backup, since which its keys may have signed.
 func IsRestored(n *v1alpha1.PosNetwork, peers *corev1.ConfigMap) bool {
-	return metav1.GetControllerOf(peers) == nil && peers.Labels[resources.LabelNetwork] == n.Name
+	return metav1.GetControllerOf(peers) == nil && peers.Labels[v1alpha1.LabelNetwork] == n.Name
 }

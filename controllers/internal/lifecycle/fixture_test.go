@@ -56,7 +56,7 @@ func (f *fixture) addValidator(name string) {
 
 func add[T resources.Object](f *fixture, o T, name, validator string) T {
 	o.SetName(name)
-	o.SetLabels(map[string]string{resources.LabelNetwork: "alpha", resources.LabelValidator: validator})
+	o.SetLabels(map[string]string{v1alpha1.LabelNetwork: "alpha", v1alpha1.LabelValidator: validator})
 	o.SetOwnerReferences([]metav1.OwnerReference{{UID: f.Network.UID, Controller: new(true)}})
 	f.Objects = append(f.Objects, o)
 	return o

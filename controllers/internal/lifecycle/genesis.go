@@ -5,6 +5,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/node/types"
 )
@@ -60,6 +61,6 @@ func (c Cluster) AnyRunsOtherGenesis(id types.Hash) bool {
 }
 
 func isForOtherGenesis(set metav1.Object, id types.Hash) bool {
-	made := set.GetAnnotations()[resources.AnnotationNetworkID]
+	made := set.GetAnnotations()[v1alpha1.AnnotationNetworkID]
 	return made != "" && made != id.String()
 }

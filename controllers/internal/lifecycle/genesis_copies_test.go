@@ -9,6 +9,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/internal/testkits/testchain"
@@ -48,7 +49,7 @@ func newCopies(secret, configMap string) (GenesisCopies, *genesis.Genesis) {
 
 	f := newFixture()
 	for _, set := range f.StatefulSets {
-		set.Annotations = map[string]string{resources.AnnotationNetworkID: contents["own"].Network().String()}
+		set.Annotations = map[string]string{v1alpha1.AnnotationNetworkID: contents["own"].Network().String()}
 	}
 
 	c := GenesisCopies{Cluster: f.Cluster, MissingLabels: withoutLabels()}

@@ -5,6 +5,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/node/types"
 )
@@ -47,7 +48,7 @@ func TestMissingGenesis(t *testing.T) {
 func TestOtherGenesis(t *testing.T) {
 	id := types.Hash{1}
 	madeFor := func(id string) func(*fixture) {
-		return func(f *fixture) { f.StatefulSets["a"].Annotations[resources.AnnotationNetworkID] = id }
+		return func(f *fixture) { f.StatefulSets["a"].Annotations[v1alpha1.AnnotationNetworkID] = id }
 	}
 
 	for name, tt := range map[string]struct {
@@ -66,7 +67,7 @@ func TestOtherGenesis(t *testing.T) {
 	} {
 		f := newFixture()
 		for _, set := range f.StatefulSets {
-			set.Annotations = map[string]string{resources.AnnotationNetworkID: "other"}
+			set.Annotations = map[string]string{v1alpha1.AnnotationNetworkID: "other"}
 		}
 
 		tt.change(f)

@@ -123,8 +123,8 @@ func (id Identity) expectedKeys() (keys topology.Keys, isInUse bool) {
 
 // PublicKeys returns the keys in the annotations of a StatefulSet.
 func PublicKeys(s *appsv1.StatefulSet) (keys topology.Keys, ok bool) {
-	signErr := keys.Sign.UnmarshalText([]byte(s.Annotations[resources.AnnotationKey]))
-	vrfErr := keys.VRF.UnmarshalText([]byte(s.Annotations[resources.AnnotationVRFKey]))
+	signErr := keys.Sign.UnmarshalText([]byte(s.Annotations[v1alpha1.AnnotationKey]))
+	vrfErr := keys.VRF.UnmarshalText([]byte(s.Annotations[v1alpha1.AnnotationVRFKey]))
 
 	return keys, signErr == nil && vrfErr == nil
 }

@@ -46,7 +46,7 @@ func TestKeyStates(t *testing.T) {
 		return func(id *Identity) {
 			k := publicKeys(seed)
 			id.StatefulSet = &appsv1.StatefulSet{}
-			id.StatefulSet.Annotations = map[string]string{resources.AnnotationKey: k.Sign.String(), resources.AnnotationVRFKey: k.VRF.String()}
+			id.StatefulSet.Annotations = map[string]string{v1alpha1.AnnotationKey: k.Sign.String(), v1alpha1.AnnotationVRFKey: k.VRF.String()}
 		}
 	}
 	without := func(annotation string) change {
@@ -81,8 +81,8 @@ func TestKeyStates(t *testing.T) {
 		"missing while it leaves":     {[]change{leaving, onChain(1)}, KeysMissing, 1},
 		"missing, and may have left":  {[]change{leaving, noChain, inSet(2)}, KeysMissing, 2},
 		"missing after it has left":   {[]change{leaving, inSet(2)}, KeysRetired, 2},
-		"a StatefulSet lacks a key":   {[]change{inSet(2), without(resources.AnnotationKey)}, KeysNew, 0},
-		"a StatefulSet lacks its VRF": {[]change{inSet(2), without(resources.AnnotationVRFKey)}, KeysNew, 0},
+		"a StatefulSet lacks a key":   {[]change{inSet(2), without(v1alpha1.AnnotationKey)}, KeysNew, 0},
+		"a StatefulSet lacks its VRF": {[]change{inSet(2), without(v1alpha1.AnnotationVRFKey)}, KeysNew, 0},
 
 		"stored, and not in use":      {[]change{secret(1)}, KeysValid, 0},
 		"stored, and on the chain":    {[]change{secret(1), onChain(1)}, KeysValid, 1},

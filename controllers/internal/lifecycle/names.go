@@ -9,13 +9,14 @@ import (
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
 )
 
 // hasExpectedName reports whether the operator gives this name to an object with this kind and these labels. A copy
 // has the labels of its original, and often its owner, so only the name distinguishes them.
 func hasExpectedName(network string, o resources.Object) bool {
-	return isNetworkName(network, o) || IsValidatorName(network, o.GetLabels()[resources.LabelValidator], o)
+	return isNetworkName(network, o) || IsValidatorName(network, o.GetLabels()[v1alpha1.LabelValidator], o)
 }
 
 // isNetworkName reports whether an object has the name of one that all validators share.

@@ -18,12 +18,8 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-const (
-	// annotationDiscarded of the authority's Secret lists the ids of the chains that resets have deleted, newest first.
-	annotationDiscarded = "posnet.dev/discarded"
-	// validatorsFile of the Secret of a NextChain has the keys of all nodes by name. The other files are those of the authority.
-	validatorsFile = "validators.json"
-)
+// validatorsFile of the Secret of a NextChain has the keys of all nodes by name. The other files are those of the authority.
+const validatorsFile = "validators.json"
 
 // NextChain is what a reset prepares before it deletes anything. See package reset.
 type NextChain struct {
@@ -53,7 +49,7 @@ func (c NextChain) Secret(n *v1alpha1.PosNetwork) *corev1.Secret {
 
 func (c NextChain) authoritySecret(n *v1alpha1.PosNetwork) *corev1.Secret {
 	s := resources.AuthoritySecret(n, c.Authority, c.Genesis)
-	s.Annotations[annotationDiscarded] = strings.Join(c.Discarded, " ")
+	s.Annotations[v1alpha1.AnnotationDiscarded] = strings.Join(c.Discarded, " ")
 
 	return s
 }
@@ -72,7 +68,7 @@ func Discarded(authority *corev1.Secret) []string {
 		return nil
 	}
 
-	return strings.Fields(authority.Annotations[annotationDiscarded])
+	return strings.Fields(authority.Annotations[v1alpha1.AnnotationDiscarded])
 }
 
 // Secrets returns those with which the chain starts, in the order in which a new network gets them.
@@ -83,7 +79,7 @@ func (c NextChain) Secrets(n *v1alpha1.PosNetwork) (secrets []*corev1.Secret) {
 	secrets = append(secrets, c.authoritySecret(n))
 
 	for _, s := range secrets {
-		s.Annotations[AnnotationCreatedFor] = string(n.UID)
+		s.Annotations[v1alpha1.AnnotationCreatedFor] = string(n.UID)
 	}
 	return secrets
 }
@@ -97,12 +93,12 @@ func (c Cluster) ChainObjects() []resources.Object {
 func (c Cluster) OldObjects(next NextChain) []resources.Object {
 	newKeys := map[string]string{} // by the name of the Secret
 	for _, s := range next.Secrets(c.Network) {
-		newKeys[s.Name] = s.Annotations[resources.AnnotationKey]
+		newKeys[s.Name] = s.Annotations[v1alpha1.AnnotationKey]
 	}
 
 	isInstalled := func(o resources.Object) bool {
 		key, hasNewName := newKeys[o.GetName()]
-		return hasNewName && o.GetAnnotations()[resources.AnnotationKey] == key
+		return hasNewName && o.GetAnnotations()[v1alpha1.AnnotationKey] == key
 	}
 
 	return slices.DeleteFunc(c.ChainObjects(), isInstalled)

@@ -20,7 +20,7 @@ import (
 // nodes are those that the control loop needs. chain is nil until a node has reported it.
 func (c Cluster) Obsolete(desired []resources.Object, nodes []topology.Node, chain *stakeplan.Chain) []resources.Object {
 	isObsolete := func(o resources.Object) bool {
-		validator := o.GetLabels()[resources.LabelValidator]
+		validator := o.GetLabels()[v1alpha1.LabelValidator]
 		hasLeft := validator != "" && c.hasLeft(validator, nodes, chain)
 
 		switch o.(type) {

@@ -11,12 +11,8 @@ import (
 	"github.com/posnet/posnet/controllers/resources"
 )
 
-// AnnotationCreatedFor of a Secret is the UID of the network for which its keys were generated. A Secret with
-// another UID was retained or restored, so its chain may have blocks.
-const AnnotationCreatedFor = "posnet.dev/created-for"
-
 func isCreatedFor(secret *corev1.Secret, n *v1alpha1.PosNetwork) bool {
-	if uid, ok := secret.Annotations[AnnotationCreatedFor]; ok {
+	if uid, ok := secret.Annotations[v1alpha1.AnnotationCreatedFor]; ok {
 		return uid == string(n.UID)
 	}
 	return metav1.IsControlledBy(secret, n)
@@ -54,7 +50,7 @@ func (c Cluster) Retained() (retained, missing []string) {
 		if metav1.GetControllerOf(o) == nil && o.GetDeletionTimestamp() == nil {
 			retained = append(retained, o.GetName())
 		}
-		if validator := o.GetLabels()[resources.LabelValidator]; validator != "" {
+		if validator := o.GetLabels()[v1alpha1.LabelValidator]; validator != "" {
 			required.Insert(resources.KeysName(name, validator), resources.ClaimName(name, validator))
 		}
 	}

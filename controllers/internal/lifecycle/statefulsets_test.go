@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/internal/manifest/topology"
@@ -94,7 +95,7 @@ func TestPodRevision(t *testing.T) {
 		"current":                     {func(*input) {}, converge.PodCurrent, true},
 		"the spec cannot be applied":  {func(in *input) { in.desired = nil }, converge.PodUnknown, false},
 		"no StatefulSet":              {func(in *input) { in.live = nil }, converge.PodUnknown, false},
-		"another template is desired": {func(in *input) { in.desired.Annotations = map[string]string{resources.AnnotationTemplate: "new"} }, converge.PodOld, false},
+		"another template is desired": {func(in *input) { in.desired.Annotations = map[string]string{v1alpha1.AnnotationTemplate: "new"} }, converge.PodOld, false},
 		"held at an earlier revision": {edit, converge.PodOld, false},
 		"about to be replaced": {func(in *input) {
 			edit(in)

@@ -30,7 +30,7 @@ type Miner struct {
 // Sync starts, renews or ends the request in the annotation of a network, and returns the value of status.mining.
 // It does not wait. The mining also ends with ctx, and soon after the last call. nodes are valid only with canSign.
 func (m *Miner) Sync(ctx context.Context, n *v1alpha1.PosNetwork, nodes mining.Network, canSign bool) *v1alpha1.MiningStatus {
-	text, isRequested := n.Annotations[mining.Annotation]
+	text, isRequested := n.Annotations[v1alpha1.AnnotationMine]
 	request, err := mining.ParseRequest(text)
 
 	if m.job != nil && m.job.request.ID == request.ID {

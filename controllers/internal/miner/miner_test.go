@@ -44,7 +44,7 @@ func (f *fixture) sync() *v1alpha1.MiningStatus {
 	var n v1alpha1.PosNetwork
 	n.Status.Mining = f.stored
 	if f.request != (mining.Request{}) {
-		n.Annotations = map[string]string{mining.Annotation: f.request.String()}
+		n.Annotations = map[string]string{v1alpha1.AnnotationMine: f.request.String()}
 	}
 
 	return f.Sync(f.ctx, &n, f.nodes, !f.nodes.ID.IsZero())

@@ -88,7 +88,7 @@ func checkEnum[T ~string](c *checker, path *field.Path, value T, supported ...T)
 // checkMetadata checks labels and annotations, which the validator and then the operator override by key.
 func (c *checker) checkMetadata(network, own layer) {
 	operator := resources.ValidatorLabels("", "")
-	operator[resources.LabelRole] = ""
+	operator[v1alpha1.LabelRole] = ""
 
 	c.checkEntries(own.path("labels"), own.Labels, operator, metav1validation.ValidateLabels)
 	c.checkEntries(network.path("labels"), network.Labels, labels.Merge(own.Labels, operator), metav1validation.ValidateLabels)

@@ -5,6 +5,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/control/conditions"
 )
@@ -40,7 +41,7 @@ func CheckMounts(pod *corev1.Pod, old, next Chain) error {
 func (c Chain) hasKeys(secret string) bool {
 	return slices.ContainsFunc(c.Objects, func(o resources.Object) bool {
 		_, isSecret := o.(*corev1.Secret)
-		return isSecret && o.GetName() == secret && o.GetLabels()[resources.LabelValidator] != ""
+		return isSecret && o.GetName() == secret && o.GetLabels()[v1alpha1.LabelValidator] != ""
 	})
 }
 

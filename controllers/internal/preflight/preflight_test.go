@@ -163,7 +163,7 @@ func TestTrialJobs(t *testing.T) {
 
 	stopped := preflight.Chain{Objects: next.Objects}
 	pod := preflight.TrialJobs(n, stopped, next)[0].Spec.Template
-	if len(pod.Spec.Volumes) > 0 || pod.Labels[resources.LabelValidator] != "" || pod.Labels["team"] != "blue" {
+	if len(pod.Spec.Volumes) > 0 || pod.Labels[v1alpha1.LabelValidator] != "" || pod.Labels["team"] != "blue" {
 		t.Errorf("the pod of a trial is %+v", pod)
 	}
 

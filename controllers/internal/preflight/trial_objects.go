@@ -20,7 +20,7 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// TrialComponent is the value of resources.LabelComponent for the objects of trials.
+// TrialComponent is the value of v1alpha1.LabelComponent for the objects of trials.
 const TrialComponent = "image-trial"
 
 // trialTTLSeconds is how long a Job remains after its pod has ended or was evicted. If the image has not started by then,
@@ -39,7 +39,7 @@ func TrialPolicyName(network string) string { return network + "." + TrialCompon
 func trialMeta(n *v1alpha1.PosNetwork, name string) metav1.ObjectMeta {
 	return metav1.ObjectMeta{
 		Name: name, Namespace: n.Namespace,
-		Labels:          labels.Merge(resources.NetworkLabels(n.Name), labels.Set{resources.LabelComponent: TrialComponent}),
+		Labels:          labels.Merge(resources.NetworkLabels(n.Name), labels.Set{v1alpha1.LabelComponent: TrialComponent}),
 		OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(n, v1alpha1.GroupVersion.WithKind(v1alpha1.Kind))},
 	}
 }
@@ -50,7 +50,7 @@ func TrialPolicy(n *v1alpha1.PosNetwork) *networkingv1.NetworkPolicy {
 		TypeMeta:   metav1.TypeMeta{APIVersion: "networking.k8s.io/v1", Kind: "NetworkPolicy"},
 		ObjectMeta: trialMeta(n, TrialPolicyName(n.Name)),
 		Spec: networkingv1.NetworkPolicySpec{
-			PodSelector: metav1.LabelSelector{MatchLabels: labels.Set{resources.LabelNetwork: n.Name, resources.LabelComponent: TrialComponent}},
+			PodSelector: metav1.LabelSelector{MatchLabels: labels.Set{v1alpha1.LabelNetwork: n.Name, v1alpha1.LabelComponent: TrialComponent}},
 			PolicyTypes: []networkingv1.PolicyType{networkingv1.PolicyTypeIngress, networkingv1.PolicyTypeEgress},
 		},
 	}
@@ -96,13 +96,13 @@ func knownImages(n *v1alpha1.PosNetwork, old Chain) sets.Set[string] {
 	for _, pod := range old.Pods {
 		if hasStarted(containers.Status(pod, containers.Node)) {
 			known.Insert(containers.NodeImage(&pod.Spec))
-			started[pod.Labels[resources.LabelValidator]] = pod
+			started[pod.Labels[v1alpha1.LabelValidator]] = pod
 		}
 	}
 
 	isSuspended := n.Spec.Hibernate && len(old.Pods) == 0
 	for _, set := range old.statefulSets() {
-		pod := started[set.Labels[resources.LabelValidator]]
+		pod := started[set.Labels[v1alpha1.LabelValidator]]
 		isObserved := set.Status.ObservedGeneration >= set.Generation // otherwise its revision is that of an earlier template
 		hasStartedTemplate := pod != nil && isObserved && lifecycle.HasNewestRevision(pod, set)
 
@@ -152,9 +152,9 @@ func trialJob(n *v1alpha1.PosNetwork, node *corev1.PodTemplateSpec, knownImages 
 	job.Spec = batchv1.JobSpec{BackoffLimit: new(int32(0)), TTLSecondsAfterFinished: new(int32(trialTTLSeconds)), Template: *node.DeepCopy()}
 
 	template := &job.Spec.Template
-	template.Labels[resources.LabelComponent] = TrialComponent
-	delete(template.Labels, resources.LabelValidator)
-	delete(template.Labels, resources.LabelRole)
+	template.Labels[v1alpha1.LabelComponent] = TrialComponent
+	delete(template.Labels, v1alpha1.LabelValidator)
+	delete(template.Labels, v1alpha1.LabelRole)
 
 	pod, container := &template.Spec, &template.Spec.Containers[0]
 	container.Command = []string{container.Command[0], "--version"}

@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
-	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/basics/printable"
 )
 
@@ -68,5 +68,5 @@ func PluginCommand(namespace, network string) string {
 // DeleteRetainedCommand returns the command that deletes the data of a deleted network.
 func DeleteRetainedCommand(namespace, network string) string {
 	return fmt.Sprintf("kubectl delete --namespace %s secret,configmap,persistentvolumeclaim --selector %s=%s",
-		namespace, resources.LabelNetwork, network)
+		namespace, v1alpha1.LabelNetwork, network)
 }

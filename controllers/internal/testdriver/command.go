@@ -10,7 +10,7 @@ import (
 	"github.com/posnet/posnet/internal/nettest"
 )
 
-// commandLease follows nettest.CommandAnnotation. As in leader election, its age counts from when this process saw
+// commandLease follows v1alpha1.AnnotationCommand. As in leader election, its age counts from when this process saw
 // it change, so the clock of the client does not matter.
 type commandLease struct {
 	test      apitypes.UID
@@ -21,7 +21,7 @@ type commandLease struct {
 
 // observe returns the state of a test's command at the beginning of the last poll.
 func (l *commandLease) observe(t *v1alpha1.PosTest, now, polledAt time.Time) nettest.CommandState {
-	if value := t.Annotations[nettest.CommandAnnotation]; l.test != t.UID || l.value != value {
+	if value := t.Annotations[v1alpha1.AnnotationCommand]; l.test != t.UID || l.value != value {
 		*l = commandLease{test: t.UID, value: value, changedAt: now}
 	}
 	if l.nextPoll.Before(l.changedAt) {

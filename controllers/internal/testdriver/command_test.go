@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/nettest"
 	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
 )
@@ -26,7 +27,7 @@ func TestCommandLease(t *testing.T) {
 		{"a poll that may have begun before", "exited", 3 * time.Hour, 3 * time.Hour, nettest.CommandRunning},
 		{"a poll that began after", "exited", 4 * time.Hour, 4 * time.Hour, nettest.CommandExited},
 	} {
-		test.Annotations = map[string]string{nettest.CommandAnnotation: step.value}
+		test.Annotations = map[string]string{v1alpha1.AnnotationCommand: step.value}
 		if got := lease.observe(test, now.Add(step.at), now.Add(step.polledAt)); got != step.want {
 			t.Errorf("%s: got %q, want %q", step.name, got, step.want)
 		}

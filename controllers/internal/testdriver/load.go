@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/cacheindex"
 	"github.com/posnet/posnet/controllers/internal/statustext"
 	"github.com/posnet/posnet/controllers/resources"
@@ -24,7 +25,7 @@ func (r *Runner) pruneLoads(ctx context.Context, network client.ObjectKey, curre
 	options := []client.ListOption{
 		client.InNamespace(network.Namespace),
 		cacheindex.OfNetwork(network.Name),
-		client.HasLabels{resources.LabelTest},
+		client.HasLabels{v1alpha1.LabelTest},
 	}
 	errs := errors.Join(r.Client.List(ctx, &pods, options...), r.Client.List(ctx, &policies, options...))
 

@@ -21,10 +21,6 @@ import (
 	"github.com/posnet/posnet/internal/nettest"
 )
 
-// annotationQueued of a waiting PosTest is the resource version with which the operator first saw it. It orders
-// tests that were created in the same second, such as those of one file.
-const annotationQueued = "posnet.dev/queued"
-
 // MapToNetwork triggers a reconcile of the tested network. It also exists for missing networks.
 func MapToNetwork(_ context.Context, o client.Object) []reconcile.Request {
 	name := apitypes.NamespacedName{Namespace: o.GetNamespace(), Name: testedNetwork(o.(*unstructured.Unstructured))}
@@ -133,8 +129,8 @@ func compareTests(a, b *v1alpha1.PosTest) int {
 	}
 
 	// The resource versions of one kind are increasing decimal numbers of any length.
-	x := cmp.Or(a.Annotations[annotationQueued], a.ResourceVersion)
-	y := cmp.Or(b.Annotations[annotationQueued], b.ResourceVersion)
+	x := cmp.Or(a.Annotations[v1alpha1.AnnotationQueued], a.ResourceVersion)
+	y := cmp.Or(b.Annotations[v1alpha1.AnnotationQueued], b.ResourceVersion)
 	return cmp.Or(
 		cmp.Compare(rank(a), rank(b)),
 		a.CreationTimestamp.Compare(b.CreationTimestamp.Time),
@@ -146,11 +142,11 @@ func compareTests(a, b *v1alpha1.PosTest) int {
 
 // enqueueTest reports that a test waits for another one. A new test with a mistake ends at once.
 func (r *Runner) enqueueTest(ctx context.Context, t *v1alpha1.PosTest, current string) error {
-	if t.Annotations[annotationQueued] == "" {
+	if t.Annotations[v1alpha1.AnnotationQueued] == "" {
 		if _, mistakes := nettest.New(t); len(mistakes) > 0 {
 			return r.abortTest(ctx, t, statustext.Errors(mistakes))
 		}
-		logAnnotationError(ctx, t, r.annotateTest(ctx, t, annotationQueued, t.ResourceVersion))
+		logAnnotationError(ctx, t, r.annotateTest(ctx, t, v1alpha1.AnnotationQueued, t.ResourceVersion))
 	}
 
 	status := newTestStatus(t)

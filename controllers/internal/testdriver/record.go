@@ -17,10 +17,6 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// annotationRun of a PosTest is a runRecord in JSON. A restore from a backup drops the status, but keeps
-// annotations. Without this one, the test would repeat its faults and its permanent edits.
-const annotationRun = "posnet.dev/run"
-
 // runRecord states that a test has begun.
 type runRecord struct {
 	UID     apitypes.UID     `json:"uid"`              // of the test that ran
@@ -41,7 +37,7 @@ func testHash(t *v1alpha1.PosTest) types.Hash {
 // recordOf returns the record of a test; nil: it has not begun.
 func recordOf(t *v1alpha1.PosTest) *runRecord {
 	record := &runRecord{}
-	if json.Unmarshal([]byte(t.Annotations[annotationRun]), record) != nil || record.Test != testHash(t) {
+	if json.Unmarshal([]byte(t.Annotations[v1alpha1.AnnotationRun]), record) != nil || record.Test != testHash(t) {
 		return nil
 	}
 	return record
@@ -50,7 +46,7 @@ func recordOf(t *v1alpha1.PosTest) *runRecord {
 // hasRecordedVerdict reports whether a test has finished, and its record says so.
 func hasRecordedVerdict(u *unstructured.Unstructured) bool {
 	var record runRecord
-	err := json.Unmarshal([]byte(u.GetAnnotations()[annotationRun]), &record)
+	err := json.Unmarshal([]byte(u.GetAnnotations()[v1alpha1.AnnotationRun]), &record)
 	status, _ := u.Object["status"].(map[string]any)
 	return err == nil && record.UID == u.GetUID() && status["verdict"] == string(record.Verdict)
 }
@@ -66,7 +62,7 @@ func TrimFinished(u *unstructured.Unstructured) {
 	completion, _, _ := unstructured.NestedString(u.Object, "status", "completionTime")
 	u.Object["spec"] = map[string]any{"network": testedNetwork(u)}
 	u.Object["status"] = map[string]any{"verdict": verdict, "completionTime": completion}
-	u.SetAnnotations(map[string]string{annotationRun: u.GetAnnotations()[annotationRun]})
+	u.SetAnnotations(map[string]string{v1alpha1.AnnotationRun: u.GetAnnotations()[v1alpha1.AnnotationRun]})
 }
 
 // recordRun updates the record of a test. n is nil if the network does not exist.
@@ -88,7 +84,7 @@ func (r *Runner) recordRun(ctx context.Context, t *v1alpha1.PosTest, n *v1alpha1
 	if err != nil {
 		return err
 	}
-	return r.annotateTest(ctx, t, annotationRun, string(text))
+	return r.annotateTest(ctx, t, v1alpha1.AnnotationRun, string(text))
 }
 
 // annotateTest sets an annotation. The error is a conflict if t is outdated.
@@ -130,6 +126,6 @@ func (r *Runner) finishRestored(ctx context.Context, t *v1alpha1.PosTest, record
 	status := newTestStatus(t)
 	nettest.Restore(status, r.Clock.Now(), verdict, fmt.Sprintf(
 		"this is a restored copy of a test that %s. To run it again, create it without the annotation %s",
-		outcome, annotationRun))
+		outcome, v1alpha1.AnnotationRun))
 	return client.IgnoreNotFound(stored.ReplaceStatus(ctx, r.Client, v1alpha1.TestKind, t, status))
 }

@@ -10,7 +10,6 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/statustext"
-	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/internal/control/converge"
 	"github.com/posnet/posnet/internal/control/reset"
@@ -97,11 +96,11 @@ func (n *Network) isScaledDown(validator string) bool {
 // ownsLoad reports whether an object belongs to this test, and not to an earlier one with the same name. The
 // objects of an older operator have no UID.
 func (t *Test) ownsLoad(o metav1.Object) bool {
-	if t == nil || o.GetLabels()[resources.LabelTest] != t.Name {
+	if t == nil || o.GetLabels()[v1alpha1.LabelTest] != t.Name {
 		return false
 	}
 
-	uid := o.GetLabels()[resources.LabelTestUID]
+	uid := o.GetLabels()[v1alpha1.LabelTestUID]
 	return uid == string(t.UID) || uid == "" && hasBegun(t.PosTest)
 }
 

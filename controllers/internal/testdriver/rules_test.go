@@ -10,7 +10,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/control/nodemonitor"
 	"github.com/posnet/posnet/internal/manifest/containers"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -174,7 +173,7 @@ func TestOwnsLoad(t *testing.T) {
 	} {
 		n := newNetwork()
 		pod := &corev1.Pod{}
-		pod.Labels = map[string]string{resources.LabelTest: tt.test, resources.LabelTestUID: tt.uid}
+		pod.Labels = map[string]string{v1alpha1.LabelTest: tt.test, v1alpha1.LabelTestUID: tt.uid}
 		if tt.change(n); n.Test.ownsLoad(pod) != tt.want {
 			t.Errorf("%s: want %t", name, tt.want)
 		}

@@ -21,7 +21,7 @@ type Test struct {
 
 // IsUnderWay reports whether the test has begun, or has waited for one that had.
 func (t *Test) IsUnderWay() bool {
-	return t != nil && (hasBegun(t.PosTest) || t.Annotations[annotationQueued] != "")
+	return t != nil && (hasBegun(t.PosTest) || t.Annotations[v1alpha1.AnnotationQueued] != "")
 }
 
 // Stops reports whether a validator must not run.

@@ -11,7 +11,6 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/control/livefault"
 	testkube "github.com/posnet/posnet/internal/testkits/kubetest"
 )
 
@@ -74,9 +73,9 @@ func TestAdviceOnFaults(t *testing.T) {
 	r.awaitVerdict("queued", v1alpha1.VerdictPassed, "")
 
 	t.Log("the annotation is invalid")
-	s.run("kubectl annotate posnet alpha -n " + r.namespace + " " + livefault.Annotation + "=typo")
+	s.run("kubectl annotate posnet alpha -n " + r.namespace + " " + v1alpha1.AnnotationFaults + "=typo")
 	r.follow(r.run("fault delay 10ms --network alpha", usage.ExitFailed), `remove it with (.*)`)
-	if text, isSet := r.get("alpha").Annotations[livefault.Annotation]; isSet {
+	if text, isSet := r.get("alpha").Annotations[v1alpha1.AnnotationFaults]; isSet {
 		t.Errorf("the annotation is still %q", text)
 	}
 

@@ -40,8 +40,8 @@ func (u *carelessUser) allPods() []corev1.Pod {
 // runningPods returns the pods with a node that the operator can know by their labels.
 func (u *carelessUser) runningPods() []corev1.Pod {
 	return slices.DeleteFunc(u.allPods(), func(p corev1.Pod) bool {
-		isLabeled := p.Labels[resources.LabelManagedBy] == resources.ManagedBy && p.Labels[resources.LabelNetwork] == carelessNetwork &&
-			p.Name == resources.PodName(carelessNetwork, p.Labels[resources.LabelValidator])
+		isLabeled := p.Labels[v1alpha1.LabelManagedBy] == resources.ManagedBy && p.Labels[v1alpha1.LabelNetwork] == carelessNetwork &&
+			p.Name == resources.PodName(carelessNetwork, p.Labels[v1alpha1.LabelValidator])
 		return !isLabeled || u.kubelet.Address(&p) == ""
 	})
 }
@@ -98,7 +98,7 @@ func (u *carelessUser) checkMessages(n *v1alpha1.PosNetwork) error {
 
 func (u *carelessUser) hasHadOtherKeys(secret *object) bool {
 	for key, saved := range u.secrets {
-		if saved.GetName() == secret.GetName() && key != secret.GetAnnotations()[resources.AnnotationKey] {
+		if saved.GetName() == secret.GetName() && key != secret.GetAnnotations()[v1alpha1.AnnotationKey] {
 			return true
 		}
 	}

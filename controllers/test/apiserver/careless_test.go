@@ -16,8 +16,8 @@ import (
 	apitypes "k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/lifecycle"
-	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/testkits/await"
 	testkube "github.com/posnet/posnet/internal/testkits/kubetest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
@@ -139,7 +139,7 @@ func newCarelessUser(t *testing.T, seed uint64) *carelessUser {
 func (u *carelessUser) play(seed uint64) {
 	u.apply(carelessNetwork, u.manifest.String())
 	u.repair()
-	u.kinds = testkube.Shared().KindsInUse(u.t, u.namespace, map[string]string{resources.LabelNetwork: carelessNetwork})
+	u.kinds = testkube.Shared().KindsInUse(u.t, u.namespace, map[string]string{v1alpha1.LabelNetwork: carelessNetwork})
 
 	for step := range uint64(actionsPerSeed) {
 		// With a generator for each step, an action that depends on the timing hardly changes the later ones.
@@ -260,6 +260,6 @@ func (u *carelessUser) saveObjects() []*object {
 func (u *carelessUser) saveKey(o *object) {
 	isKey := o.GetKind() == "Secret" && o.GetName() != lifecycle.NextChainName(carelessNetwork)
 	if isKey && o.GetAnnotations()[annotationDamaged] == "" {
-		u.secrets[o.GetAnnotations()[resources.AnnotationKey]] = o
+		u.secrets[o.GetAnnotations()[v1alpha1.AnnotationKey]] = o
 	}
 }

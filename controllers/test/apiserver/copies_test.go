@@ -11,7 +11,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/testkits/await"
 	testkube "github.com/posnet/posnet/internal/testkits/kubetest"
 )
@@ -49,7 +48,7 @@ func messagesOf(n *v1alpha1.PosNetwork) (text string) {
 
 // objectsOf returns all objects with the label of a network.
 func (r *testEnv) objectsOf(network string) []*object {
-	labels := client.MatchingLabels{resources.LabelNetwork: network}
+	labels := client.MatchingLabels{v1alpha1.LabelNetwork: network}
 	kinds := testkube.Shared().KindsInUse(r.t, r.namespace, labels)
 
 	return testkube.Shared().Objects(r.t, kinds, client.InNamespace(r.namespace), labels)
@@ -185,7 +184,7 @@ func TestAuthorityOfAnotherNetwork(t *testing.T) {
 	r.await("alpha", "the Secret is reported", func(n *v1alpha1.PosNetwork) bool {
 		return strings.Contains(messagesOf(n), "Secret alpha-authority has the genesis "+r.genesisOf("beta").Network().String())
 	})
-	if got := r.statefulSet("alpha", "bob").Annotations[resources.AnnotationNetworkID]; got != id.String() {
+	if got := r.statefulSet("alpha", "bob").Annotations[v1alpha1.AnnotationNetworkID]; got != id.String() {
 		t.Errorf("the StatefulSet has the network id %s, want %s", got, id)
 	}
 }

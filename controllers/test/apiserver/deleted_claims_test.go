@@ -11,7 +11,6 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/internal/control/conditions"
 )
 
 func TestDeletedClaimKeepsItsPod(t *testing.T) {
@@ -50,7 +49,7 @@ func TestDeletedClaimKeepsItsPod(t *testing.T) {
 			n := r.get("alpha")
 			loss := meta.FindStatusCondition(n.Status.Conditions, v1alpha1.ConditionChainLost).LastTransitionTime
 			patch := client.MergeFrom(n.DeepCopy())
-			metav1.SetMetaDataAnnotation(&n.ObjectMeta, conditions.AnnotationAcknowledgedLoss, lifecycle.LossID(loss.Time))
+			metav1.SetMetaDataAnnotation(&n.ObjectMeta, v1alpha1.AnnotationAcknowledgedLoss, lifecycle.LossID(loss.Time))
 			if err := r.client.Patch(t.Context(), n, patch); err != nil {
 				t.Fatal(err)
 			}

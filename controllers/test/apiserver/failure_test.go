@@ -162,7 +162,7 @@ func TestVolumeReplacement(t *testing.T) {
 	r := newTestEnv(t)
 	r.apply("alpha", twoValidators+quietBuilder)
 	r.awaitReady("alpha")
-	before, key := r.pods("alpha"), r.statefulSet("alpha", "bob").Annotations[resources.AnnotationKey]
+	before, key := r.pods("alpha"), r.statefulSet("alpha", "bob").Annotations[v1alpha1.AnnotationKey]
 	claim := &corev1.PersistentVolumeClaim{ObjectMeta: r.objectMeta(resources.ClaimName("alpha", "bob"))}
 	r.exists(claim)
 	r.delete(claim.DeepCopy())
@@ -176,7 +176,7 @@ func TestVolumeReplacement(t *testing.T) {
 	})
 	r.awaitReady("alpha")
 	r.assertPodsUnchanged("alpha", before, "bob")
-	if now := r.statefulSet("alpha", "bob").Annotations[resources.AnnotationKey]; now != key {
+	if now := r.statefulSet("alpha", "bob").Annotations[v1alpha1.AnnotationKey]; now != key {
 		t.Errorf("the key was %s and is %s", key, now)
 	}
 }
@@ -248,16 +248,16 @@ func TestMissingSecrets(t *testing.T) {
 	}
 	backup := secret("alpha-bob-keys")
 	r.delete(&corev1.Secret{ObjectMeta: r.objectMeta("alpha-bob-keys")})
-	lost := "True KeysLost: Secret alpha-bob-keys is missing, with the keys of validator bob, whose public key is " + backup.Annotations[resources.AnnotationKey] + ": restore it from a backup"
+	lost := "True KeysLost: Secret alpha-bob-keys is missing, with the keys of validator bob, whose public key is " + backup.Annotations[v1alpha1.AnnotationKey] + ": restore it from a backup"
 	r.await("alpha", "the issue is reported", func(n *v1alpha1.PosNetwork) bool { return hasCondition(n, v1alpha1.ConditionDegraded, lost) })
 	r.awaitEvent("alpha", "Warning KeysLost: Secret alpha-bob-keys is missing")
 
 	// A Secret with the keys of another validator.
 	other := secret("alpha-alice-keys")
-	other.Name, other.Labels[resources.LabelValidator] = "alpha-bob-keys", "bob"
+	other.Name, other.Labels[v1alpha1.LabelValidator] = "alpha-bob-keys", "bob"
 	r.create(other)
 	r.await("alpha", "the wrong keys are reported", func(n *v1alpha1.PosNetwork) bool {
-		return hasCondition(n, v1alpha1.ConditionDegraded, "True KeysMismatch: Secret alpha-bob-keys has the key "+other.Annotations[resources.AnnotationKey])
+		return hasCondition(n, v1alpha1.ConditionDegraded, "True KeysMismatch: Secret alpha-bob-keys has the key "+other.Annotations[v1alpha1.AnnotationKey])
 	})
 	r.delete(other)
 	r.create(backup)

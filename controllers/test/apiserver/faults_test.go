@@ -29,7 +29,7 @@ func (r *testEnv) setFaults(network string, faults ...string) {
 		requests = append(requests, livefault.NewRequest(fault, r.clock.Now(), time.Hour))
 	}
 	list, _ := json.Marshal(requests)
-	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q}}}`, livefault.Annotation, list)
+	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q}}}`, v1alpha1.AnnotationFaults, list)
 
 	if err := r.client.Patch(r.t.Context(), r.get(network), client.RawPatch(apitypes.MergePatchType, patch)); err != nil {
 		r.t.Fatal(err)

@@ -30,7 +30,7 @@ func (r *testEnv) awaitFirstStart(network string, validators ...string) {
 		var listed []string
 		for _, name := range topology.ValidatorNames(&r.get(network).Spec) {
 			set := r.statefulSet(network, name)
-			if set != nil && strings.Contains(peers.Data[config.FirstStartFile], set.Annotations[resources.AnnotationKey]) {
+			if set != nil && strings.Contains(peers.Data[config.FirstStartFile], set.Annotations[v1alpha1.AnnotationKey]) {
 				listed = append(listed, name)
 			}
 		}

@@ -27,7 +27,6 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers"
-	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/freeport"
 )
@@ -66,7 +65,7 @@ func (r *testEnv) listObjects(network string) []string {
 		"ServiceAccount": &corev1.ServiceAccountList{}, "PodDisruptionBudget": &policyv1.PodDisruptionBudgetList{}, "NetworkPolicy": &networkingv1.NetworkPolicyList{},
 		"PersistentVolumeClaim": &corev1.PersistentVolumeClaimList{},
 	} {
-		if err := r.client.List(context.Background(), list, client.InNamespace(r.namespace), client.MatchingLabels{resources.LabelNetwork: network}); err != nil {
+		if err := r.client.List(context.Background(), list, client.InNamespace(r.namespace), client.MatchingLabels{v1alpha1.LabelNetwork: network}); err != nil {
 			r.t.Fatal(err)
 		}
 		err := meta.EachListItem(list, func(o runtime.Object) error {
@@ -292,7 +291,7 @@ func (r *testEnv) resourceVersions(network string) map[string]string {
 	for _, list := range []client.ObjectList{
 		&appsv1.StatefulSetList{}, &corev1.SecretList{}, &corev1.ConfigMapList{}, &corev1.ServiceList{}, &corev1.PersistentVolumeClaimList{},
 	} {
-		if err := r.client.List(r.t.Context(), list, client.InNamespace(r.namespace), client.MatchingLabels{resources.LabelNetwork: network}); err != nil {
+		if err := r.client.List(r.t.Context(), list, client.InNamespace(r.namespace), client.MatchingLabels{v1alpha1.LabelNetwork: network}); err != nil {
 			r.t.Fatal(err)
 		}
 		_ = meta.EachListItem(list, func(o runtime.Object) error { // the function returns no error

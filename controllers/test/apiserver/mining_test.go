@@ -23,7 +23,7 @@ import (
 func (r *testEnv) requestMining(network string, request mining.Request) {
 	r.t.Helper()
 
-	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q}}}`, mining.Annotation, request)
+	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q}}}`, v1alpha1.AnnotationMine, request)
 	if err := r.client.Patch(r.t.Context(), r.get(network), client.RawPatch(apitypes.MergePatchType, patch)); err != nil {
 		r.t.Fatal(err)
 	}
@@ -117,7 +117,7 @@ func TestMiningWithPlugin(t *testing.T) {
 	defer interrupt()
 	start(ctx, "100000", &results[0])
 	r.await("alpha", "the request is renewed", func(n *v1alpha1.PosNetwork) bool {
-		request, _ := mining.ParseRequest(n.Annotations[mining.Annotation])
+		request, _ := mining.ParseRequest(n.Annotations[v1alpha1.AnnotationMine])
 		return request.Renewals > 0
 	})
 	interrupt()

@@ -18,7 +18,7 @@ func (r *testEnv) reportCommand(name, value string) {
 	r.t.Helper()
 
 	test := &v1alpha1.PosTest{ObjectMeta: metav1.ObjectMeta{Namespace: r.namespace, Name: name}}
-	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q}}}`, nettest.CommandAnnotation, value)
+	patch := fmt.Appendf(nil, `{"metadata":{"annotations":{%q:%q}}}`, v1alpha1.AnnotationCommand, value)
 	if err := r.client.Patch(r.t.Context(), test, client.RawPatch(apitypes.MergePatchType, patch)); err != nil {
 		r.t.Fatal(err)
 	}

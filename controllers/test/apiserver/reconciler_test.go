@@ -12,7 +12,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/testkits/await"
 )
 
@@ -42,7 +41,7 @@ func TestNewOperatorRestoresTheSameNetwork(t *testing.T) {
 	r := newEnvWithoutPods(t)
 	all := allObjects("alpha", "alice", "bob", "carol", "dave")
 	identity := func() string {
-		return fmt.Sprint(r.genesisOf("alpha").Network(), " ", r.statefulSet("alpha", "bob").Annotations[resources.AnnotationKey])
+		return fmt.Sprint(r.genesisOf("alpha").Network(), " ", r.statefulSet("alpha", "bob").Annotations[v1alpha1.AnnotationKey])
 	}
 
 	r.apply("alpha", fourValidators)

@@ -42,7 +42,7 @@ func (r *testEnv) saveChain(network string) savedChain {
 	var secrets corev1.SecretList
 	var services corev1.ServiceList
 	for _, list := range []client.ObjectList{&claims, &secrets, &services} {
-		err := r.client.List(r.t.Context(), list, client.InNamespace(r.namespace), client.MatchingLabels{resources.LabelNetwork: network})
+		err := r.client.List(r.t.Context(), list, client.InNamespace(r.namespace), client.MatchingLabels{v1alpha1.LabelNetwork: network})
 		if err != nil {
 			r.t.Fatal(err)
 		}

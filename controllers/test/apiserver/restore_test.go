@@ -14,7 +14,6 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	nodeclient "github.com/posnet/posnet/client"
-	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/internal/testkits/await"
 )
 
@@ -243,7 +242,7 @@ func TestRestoreOfAnEarlierReleaseWithoutData(t *testing.T) {
 	backup := r.backUpAndDelete()
 	r.startRealTimeOperator()
 	for _, o := range backup {
-		unstructured.RemoveNestedField(o.Object, "metadata", "annotations", lifecycle.AnnotationChainRecord)
+		unstructured.RemoveNestedField(o.Object, "metadata", "annotations", v1alpha1.AnnotationChainRecord)
 	}
 	r.restoreKinds(backup, "PersistentVolumeClaim", "Secret", "ConfigMap", "ServiceAccount", v1alpha1.Kind)
 	r.awaitCondition("alpha", v1alpha1.ConditionChainLost, "Unknown Unverified")

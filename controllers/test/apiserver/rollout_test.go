@@ -37,14 +37,14 @@ type podRecorder struct {
 func (r *testEnv) watchPods(network string) *podRecorder {
 	r.t.Helper()
 	b := &podRecorder{running: map[string]bool{}, done: make(chan struct{})}
-	namespace, selector := client.InNamespace(r.namespace), client.MatchingLabels{resources.LabelNetwork: network}
+	namespace, selector := client.InNamespace(r.namespace), client.MatchingLabels{v1alpha1.LabelNetwork: network}
 
 	var pods corev1.PodList
 	if err := r.client.List(r.t.Context(), &pods, namespace, selector); err != nil {
 		r.t.Fatal(err)
 	}
 	for _, p := range pods.Items {
-		b.running[p.Labels[resources.LabelValidator]] = true
+		b.running[p.Labels[v1alpha1.LabelValidator]] = true
 	}
 	b.minRunning = len(b.running)
 
@@ -59,7 +59,7 @@ func (r *testEnv) watchPods(network string) *podRecorder {
 	go func() {
 		defer close(b.done)
 		for e := range w.ResultChan() {
-			if p, ok := e.Object.(*corev1.Pod); ok && p.Name == resources.PodName(network, p.Labels[resources.LabelValidator]) {
+			if p, ok := e.Object.(*corev1.Pod); ok && p.Name == resources.PodName(network, p.Labels[v1alpha1.LabelValidator]) {
 				b.onEvent(p, e.Type)
 			}
 		}
@@ -70,7 +70,7 @@ func (r *testEnv) watchPods(network string) *podRecorder {
 func (b *podRecorder) onEvent(p *corev1.Pod, event watch.EventType) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	name := p.Labels[resources.LabelValidator]
+	name := p.Labels[v1alpha1.LabelValidator]
 	ready := slices.ContainsFunc(p.Status.Conditions, func(c corev1.PodCondition) bool { return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue })
 	switch {
 	case event == watch.Deleted || !p.DeletionTimestamp.IsZero():

@@ -268,7 +268,7 @@ func TestDelegationAndBan(t *testing.T) {
 	})
 	r.awaitEvent("alpha", "Warning Banned: validator dave")
 	r.awaitEvent("alpha", "Warning Slashed: validator dave")
-	if role := r.pods("alpha")["dave"].Labels[resources.LabelRole]; role == resources.RoleFullNode {
+	if role := r.pods("alpha")["dave"].Labels[v1alpha1.LabelRole]; role == resources.RoleFullNode {
 		t.Error("the banned validator serves all clients")
 	}
 

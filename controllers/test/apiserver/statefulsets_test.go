@@ -19,8 +19,8 @@ import (
 func (r *testEnv) awaitNewPod(old *corev1.Pod) (p *corev1.Pod) {
 	r.t.Helper()
 	await.NoError(r.t, "there is a new pod "+old.Name, func() error {
-		if p = r.pods(old.Labels[resources.LabelNetwork])[old.Labels[resources.LabelValidator]]; p == nil || p.UID == old.UID {
-			return fmt.Errorf("the status is %s", formatStatus(r.get(old.Labels[resources.LabelNetwork])))
+		if p = r.pods(old.Labels[v1alpha1.LabelNetwork])[old.Labels[v1alpha1.LabelValidator]]; p == nil || p.UID == old.UID {
+			return fmt.Errorf("the status is %s", formatStatus(r.get(old.Labels[v1alpha1.LabelNetwork])))
 		}
 		return nil
 	})

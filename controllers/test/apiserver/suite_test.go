@@ -415,12 +415,12 @@ func formatStatus(n *v1alpha1.PosNetwork) string {
 func (r *testEnv) pods(network string) map[string]*corev1.Pod {
 	r.t.Helper()
 	var list corev1.PodList
-	if err := r.client.List(context.Background(), &list, client.InNamespace(r.namespace), client.MatchingLabels{resources.LabelNetwork: network}); err != nil {
+	if err := r.client.List(context.Background(), &list, client.InNamespace(r.namespace), client.MatchingLabels{v1alpha1.LabelNetwork: network}); err != nil {
 		r.t.Fatal(err)
 	}
 	out := map[string]*corev1.Pod{}
 	for i := range list.Items {
-		if validator := list.Items[i].Labels[resources.LabelValidator]; out[validator] == nil { // a copy has a longer name
+		if validator := list.Items[i].Labels[v1alpha1.LabelValidator]; out[validator] == nil { // a copy has a longer name
 			out[validator] = &list.Items[i]
 		}
 	}

@@ -12,7 +12,6 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/testkits/await"
 )
 
@@ -81,7 +80,7 @@ func TestReplaceValidatorKeys(t *testing.T) {
 	r.awaitReady("alpha")
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: r.namespace, Name: "alpha-bob-keys"}}
 	r.exists(secret)
-	first := secret.Annotations[resources.AnnotationKey]
+	first := secret.Annotations[v1alpha1.AnnotationKey]
 
 	r.edit("alpha", func(s *v1alpha1.PosNetworkSpec) { s.Validators = s.Validators[:1] })
 	await.NoError(t, "bob has left", func() error {
@@ -99,7 +98,7 @@ func TestReplaceValidatorKeys(t *testing.T) {
 	r.awaitEvent("alpha", "Normal KeysReplaced: validator bob has new keys")
 	n := r.await("alpha", "bob has joined", func(n *v1alpha1.PosNetwork) bool { return effectiveStakes(n) == "alice:7 bob:3" })
 	secret = &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: r.namespace, Name: "alpha-bob-keys"}}
-	if !r.exists(secret) || secret.Annotations[resources.AnnotationKey] == first {
+	if !r.exists(secret) || secret.Annotations[v1alpha1.AnnotationKey] == first {
 		t.Errorf("bob has its old keys: %s", formatStatus(n))
 	}
 	r.awaitReady("alpha")

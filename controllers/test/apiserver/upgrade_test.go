@@ -142,7 +142,7 @@ func (r *testEnv) createPreviousObjects(network string, objects []*unstructured.
 				r.t.Fatal(err)
 			}
 			annotations := o.GetAnnotations()
-			annotations[resources.AnnotationTemplate] = "of the previous image"
+			annotations[v1alpha1.AnnotationTemplate] = "of the previous image"
 			o.SetAnnotations(annotations)
 		}
 		var err error

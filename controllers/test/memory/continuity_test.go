@@ -12,10 +12,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/state"
-	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/internal/testkits/memcluster"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -65,7 +63,7 @@ func (c *memoryCluster) restoreElsewhere() *memoryCluster {
 		o.SetResourceVersion("")
 		o.SetOwnerReferences(nil)
 		if _, isSecret := o.(*corev1.Secret); isSecret { // two servers in memory count their UIDs alike
-			o.GetAnnotations()[lifecycle.AnnotationCreatedFor] = "an earlier network"
+			o.GetAnnotations()[v1alpha1.AnnotationCreatedFor] = "an earlier network"
 		}
 		next.check(next.client.Create(c.t.Context(), o))
 	}
@@ -81,7 +79,7 @@ func (c *memoryCluster) start() {
 
 // dropChainRecord leaves the Secret as releases up to 0.6.0 write it.
 func (c *memoryCluster) dropChainRecord() {
-	update(c, "alpha-authority", &corev1.Secret{}, func(s *corev1.Secret) { delete(s.Annotations, lifecycle.AnnotationChainRecord) })
+	update(c, "alpha-authority", &corev1.Secret{}, func(s *corev1.Secret) { delete(s.Annotations, v1alpha1.AnnotationChainRecord) })
 }
 
 // wantChainEvents compares all Events about the continuity of the chain.
@@ -202,7 +200,7 @@ func TestLossStaysUntilItIsAcknowledged(t *testing.T) {
 	t.Log("the acknowledgement outlasts the annotation")
 	c.acknowledgeLoss()
 	c.runChain(0, now)
-	update(c, alpha.Name, &v1alpha1.PosNetwork{}, func(n *v1alpha1.PosNetwork) { delete(n.Annotations, conditions.AnnotationAcknowledgedLoss) })
+	update(c, alpha.Name, &v1alpha1.PosNetwork{}, func(n *v1alpha1.PosNetwork) { delete(n.Annotations, v1alpha1.AnnotationAcknowledgedLoss) })
 	c.runChain(3, c.clock.Now())
 	c.wantCondition(v1alpha1.ConditionReady, "True AllReady")
 }

@@ -11,7 +11,6 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/internal/control/hosts"
 )
 
 var keysOfD = resources.KeysName(alpha.Name, "d")
@@ -62,7 +61,7 @@ func TestKeyStaysLockedUntilTheUserConfirms(t *testing.T) {
 			}
 			c.wantCondition(v1alpha1.ConditionStalled, "True NodeLost")
 
-			update(c, keysOfD, &corev1.Secret{}, func(s *corev1.Secret) { delete(s.Annotations, hosts.AnnotationKeyLock) })
+			update(c, keysOfD, &corev1.Secret{}, func(s *corev1.Secret) { delete(s.Annotations, v1alpha1.AnnotationKeyLock) })
 			if !c.reconcileWithoutD(time.Second) {
 				t.Error("the move does not continue")
 			}
@@ -83,10 +82,10 @@ func TestKeyIsUnlockedIfItsHostReturns(t *testing.T) {
 // The operator has ended between the lock and the deletion, and the cordon has ended, too.
 func TestKeyIsUnlockedIfTheMoveIsCalledOff(t *testing.T) {
 	c := newHostedCluster(t)
-	update(c, keysOfD, &corev1.Secret{}, func(s *corev1.Secret) { s.Annotations[hosts.AnnotationKeyLock] = "host-d" })
+	update(c, keysOfD, &corev1.Secret{}, func(s *corev1.Secret) { s.Annotations[v1alpha1.AnnotationKeyLock] = "host-d" })
 	c.reconcile()
 
-	if host := get(c, keysOfD, &corev1.Secret{}).Annotations[hosts.AnnotationKeyLock]; host != "" {
+	if host := get(c, keysOfD, &corev1.Secret{}).Annotations[v1alpha1.AnnotationKeyLock]; host != "" {
 		t.Errorf("the key is locked on %s", host)
 	}
 }

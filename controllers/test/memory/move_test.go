@@ -159,7 +159,7 @@ var moveScenarios = []inputScenario{
 			c.loseHostDuringMove()
 			c.reconcileWithoutD(time.Minute)
 			c.wantCondition(v1alpha1.ConditionStalled, "True NodeLost")
-			c.wantMention(v1alpha1.ConditionStalled, "host-d", "secret -n games "+keysOfD+" "+hosts.AnnotationKeyLock+"-")
+			c.wantMention(v1alpha1.ConditionStalled, "host-d", "secret -n games "+keysOfD+" "+v1alpha1.AnnotationKeyLock+"-")
 		},
 	},
 	{

@@ -48,7 +48,7 @@ func TestRegionsReachTheNodesWithoutRestart(t *testing.T) {
 	c.deliverRegions()
 	c.reconcileAfter(time.Minute)
 	templates := c.templates()
-	revision := func() string { return get(c, podOfD, &corev1.Pod{}).Annotations[resources.AnnotationPeers] }
+	revision := func() string { return get(c, podOfD, &corev1.Pod{}).Annotations[v1alpha1.AnnotationPeers] }
 
 	for _, regions := range [][]string{
 		{"us-east", "europe", "japan", "brazil"},

@@ -8,7 +8,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/internal/control/hosts"
 	"github.com/posnet/posnet/internal/testkits/releasetest"
 )
 
@@ -18,7 +17,7 @@ func TestKeyLockOfReleaseIsKept(t *testing.T) {
 
 	unlockings := map[string]func(*memoryCluster){
 		"the user confirms": func(c *memoryCluster) {
-			update(c, keys, &corev1.Secret{}, func(s *corev1.Secret) { delete(s.Annotations, hosts.AnnotationKeyLock) })
+			update(c, keys, &corev1.Secret{}, func(s *corev1.Secret) { delete(s.Annotations, v1alpha1.AnnotationKeyLock) })
 		},
 		"the host returns": func(c *memoryCluster) { c.cordon(lostHost) },
 	}

@@ -10,7 +10,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/internal/lifecycle"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/control/reset"
 	"github.com/posnet/posnet/internal/testkits/memcluster"
@@ -53,7 +52,7 @@ func TestChainLossOfReleaseIsKept(t *testing.T) {
 	releasetest.Run(t, "trial", func(t *testing.T, fixture string) {
 		c := newReleasedTrial(t, fixture)
 		record := func() string {
-			return get(c, resources.AuthorityName(alpha.Name), &corev1.Secret{}).Annotations[lifecycle.AnnotationChainRecord]
+			return get(c, resources.AuthorityName(alpha.Name), &corev1.Secret{}).Annotations[v1alpha1.AnnotationChainRecord]
 		}
 		released := record()
 

@@ -15,8 +15,6 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/state"
-	"github.com/posnet/posnet/internal/control/conditions"
-	"github.com/posnet/posnet/internal/control/livefault"
 	"github.com/posnet/posnet/internal/control/reset"
 	"github.com/posnet/posnet/node/config"
 )
@@ -83,7 +81,7 @@ func (c *memoryCluster) wantNewChain(old map[apitypes.UID]string) {
 	c.reconcile()
 	c.wantCondition(v1alpha1.ConditionReady, "True AllReady")
 
-	if s := c.network().Status; s.Height != 0 || s.NetworkID != c.statefulSet("a").Annotations[resources.AnnotationNetworkID] {
+	if s := c.network().Status; s.Height != 0 || s.NetworkID != c.statefulSet("a").Annotations[v1alpha1.AnnotationNetworkID] {
 		c.t.Fatalf("the status is not that of the new chain: %+v", s)
 	}
 }
@@ -233,7 +231,7 @@ func TestResetRepairs(t *testing.T) {
 		},
 		"faults and a divergence": func(c *memoryCluster) {
 			c.orderFault("disconnect a")
-			update(c, alpha.Name, &v1alpha1.PosNetwork{}, func(n *v1alpha1.PosNetwork) { n.Annotations[conditions.AnnotationAcknowledged] = "9" })
+			update(c, alpha.Name, &v1alpha1.PosNetwork{}, func(n *v1alpha1.PosNetwork) { n.Annotations[v1alpha1.AnnotationAcknowledgedDivergence] = "9" })
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -244,7 +242,7 @@ func TestResetRepairs(t *testing.T) {
 			c.reconciler.Settings.ReplaceOnDrain = false
 			c.requestReset()
 			c.wantNewChain(c.chainObjects())
-			if left := c.network().Annotations; left[livefault.Annotation]+left[conditions.AnnotationAcknowledged] != "" {
+			if left := c.network().Annotations; left[v1alpha1.AnnotationFaults]+left[v1alpha1.AnnotationAcknowledgedDivergence] != "" {
 				t.Errorf("the new chain has %v", left)
 			}
 		})

@@ -11,7 +11,6 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers"
-	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/state"
 	"github.com/posnet/posnet/internal/control/hosts"
 	"github.com/posnet/posnet/node/types"
@@ -64,7 +63,7 @@ func (c *memoryCluster) describeWrites() (facts []string) {
 	c.check(err)
 
 	for _, o := range cluster.View().Objects {
-		facts = append(facts, fmt.Sprintln(state.KindOf(o), o.GetLabels()[resources.LabelValidator], o.GetResourceVersion()))
+		facts = append(facts, fmt.Sprintln(state.KindOf(o), o.GetLabels()[v1alpha1.LabelValidator], o.GetResourceVersion()))
 	}
 	for name, pod := range cluster.Pods {
 		facts = append(facts, fmt.Sprintln("Pod", name, pod.ResourceVersion))
@@ -90,7 +89,7 @@ func disturbances() map[string]func(*memoryCluster) {
 		"a stake on the chain":    func(c *memoryCluster) { c.chain[0].EffectiveStake = 900 },
 		"other keys on the chain": func(c *memoryCluster) { c.chain[3].Key = types.GenerateKey().Public() },
 		"the role of a pod": func(c *memoryCluster) {
-			update(c, "alpha-a-0", &corev1.Pod{}, func(p *corev1.Pod) { delete(p.Labels, resources.LabelRole) })
+			update(c, "alpha-a-0", &corev1.Pod{}, func(p *corev1.Pod) { delete(p.Labels, v1alpha1.LabelRole) })
 		},
 	}
 

@@ -14,7 +14,6 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/stored"
-	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/state"
 )
 
@@ -109,7 +108,7 @@ func TestReconcileMonitorsTheLoadThatApplyFinds(t *testing.T) {
 
 	pod := newPod(func(p *corev1.Pod) {
 		p.Name = "load"
-		p.Labels = map[string]string{resources.LabelNetwork: alpha.Name, resources.LabelTest: test.Name, resources.LabelTestUID: string(test.UID)}
+		p.Labels = map[string]string{v1alpha1.LabelNetwork: alpha.Name, v1alpha1.LabelTest: test.Name, v1alpha1.LabelTestUID: string(test.UID)}
 		p.OwnerReferences = []metav1.OwnerReference{{Kind: "Job", Name: "load", Controller: new(true)}}
 	})
 	c.check(c.client.Create(t.Context(), pod))

@@ -29,7 +29,7 @@ func (c *memoryCluster) wantSizes(want map[string]uint64) {
 func (c *memoryCluster) templates() map[string]string {
 	hashes := map[string]string{}
 	for _, name := range []string{"a", "b", "c", "d"} {
-		hashes[name] = c.statefulSet(name).Annotations[resources.AnnotationTemplate]
+		hashes[name] = c.statefulSet(name).Annotations[v1alpha1.AnnotationTemplate]
 	}
 	return hashes
 }
@@ -74,7 +74,7 @@ func TestLargerSizeReachesWaitingNodesWithoutRestart(t *testing.T) {
 	c.pollWaiting("a", "b", "c", "d")
 	c.reconcile()
 
-	revision := func() string { return get(c, podOfD, &corev1.Pod{}).Annotations[resources.AnnotationPeers] }
+	revision := func() string { return get(c, podOfD, &corev1.Pod{}).Annotations[v1alpha1.AnnotationPeers] }
 	oldRevision, oldTemplates := revision(), c.templates()
 
 	c.edit(func(s *v1alpha1.PosNetworkSpec) {

@@ -13,7 +13,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/basics/quorum"
 	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/internal/control/converge"
@@ -264,7 +263,7 @@ func TestModelFindsMutations(t *testing.T) {
 		},
 		"later validators are in no term": {
 			convergetest.Stakes,
-			convergetest.Mutation{LacksTerm: func(t corev1.PodAffinityTerm) bool { return t.LabelSelector.MatchLabels[resources.LabelRole] != "" }},
+			convergetest.Mutation{LacksTerm: func(t corev1.PodAffinityTerm) bool { return t.LabelSelector.MatchLabels[v1alpha1.LabelRole] != "" }},
 			[]string{"invariant 9", "is empty"},
 		},
 		"zones are in no term": {

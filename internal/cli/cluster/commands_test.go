@@ -130,7 +130,7 @@ func TestFault(t *testing.T) {
 	patch := "patch posnetworks.posnet.dev net"
 	bobIsStopped := func(m *memoryCluster) {
 		requests, _ := json.Marshal([]livefault.Request{livefault.NewRequest("stop bob", m.start, time.Minute)})
-		m.network.Annotations = map[string]string{livefault.Annotation: string(requests)}
+		m.network.Annotations = map[string]string{v1alpha1.AnnotationFaults: string(requests)}
 		m.validator("bob").Online = false
 		m.events[5] = func() { m.validator("bob").Online = true }
 	}

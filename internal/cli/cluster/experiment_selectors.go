@@ -1,9 +1,13 @@
 package cluster
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+)
 
 // nameLabels have the name of a pod's network as their value.
-var nameLabels = []string{"posnet.dev/network", "app.kubernetes.io/instance"}
+var nameLabels = []string{v1alpha1.LabelNetwork, v1alpha1.LabelInstance}
 
 // renameInSelectors makes the label selectors in a JSON value select a copy of a network instead of the original. Rules of
 // affinity and spreading name their own network. Unchanged, they would place the copy by the pods of the original, and could

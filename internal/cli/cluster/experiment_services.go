@@ -16,7 +16,7 @@ import (
 
 // sharedLabels are those that the operator gives to the pods of all networks alike.
 var sharedLabels = []string{
-	"app.kubernetes.io/name", "app.kubernetes.io/component", "app.kubernetes.io/managed-by", "posnet.dev/validator", "posnet.dev/role",
+	v1alpha1.LabelName, v1alpha1.LabelComponent, v1alpha1.LabelManagedBy, v1alpha1.LabelValidator, v1alpha1.LabelRole,
 }
 
 // checkServices returns an error if a Service would select the pods of a run, at its start or after an edit.

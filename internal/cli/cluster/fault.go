@@ -70,7 +70,7 @@ func (f clusterFaults) store(ctx context.Context, n *v1alpha1.PosNetwork, reques
 		value = new(string(list))
 	}
 
-	return f.cluster.annotate(ctx, n, livefault.Annotation, value)
+	return f.cluster.annotate(ctx, n, v1alpha1.AnnotationFaults, value)
 }
 
 // stored is livefault.Stored, with a remedy for this cluster.

@@ -69,7 +69,7 @@ func (l *miningLease) acquire(ctx context.Context) error {
 			return fmt.Errorf("network %s has no chain yet: see %s", n.Name, l.cluster.advisedCommand("posnet", "status", n.Name))
 		}
 
-		if text := n.Annotations[mining.Annotation]; text != other {
+		if text := n.Annotations[v1alpha1.AnnotationMine]; text != other {
 			other = text
 			changedAt = time.Now()
 		}
@@ -79,7 +79,7 @@ func (l *miningLease) acquire(ctx context.Context) error {
 
 		l.request.NetworkID = n.Status.NetworkID
 		l.renewedAt = time.Now()
-		if err := l.cluster.annotate(ctx, n, mining.Annotation, new(l.request.String())); !isConflict(err) {
+		if err := l.cluster.annotate(ctx, n, v1alpha1.AnnotationMine, new(l.request.String())); !isConflict(err) {
 			return err
 		}
 	}
@@ -150,8 +150,8 @@ type patchOperation struct {
 // change applies an operation to the annotation if that is still as in n. A resource version would conflict with each
 // report of the operator.
 func (l *miningLease) change(ctx context.Context, n *v1alpha1.PosNetwork, o patchOperation) error {
-	o.Path = "/metadata/annotations/" + strings.ReplaceAll(mining.Annotation, "/", "~1")
-	patch, err := json.Marshal([]patchOperation{{Op: "test", Path: o.Path, Value: n.Annotations[mining.Annotation]}, o})
+	o.Path = "/metadata/annotations/" + strings.ReplaceAll(v1alpha1.AnnotationMine, "/", "~1")
+	patch, err := json.Marshal([]patchOperation{{Op: "test", Path: o.Path, Value: n.Annotations[v1alpha1.AnnotationMine]}, o})
 	if err != nil {
 		return err
 	}

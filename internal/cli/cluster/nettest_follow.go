@@ -153,7 +153,7 @@ func (w *follower) runRound(ctx context.Context) error {
 		nettest.AddCheck(&r.Test.Status, time.Now(), v1alpha1.TestCheck{Name: "run", Result: v1alpha1.CheckUnknown, Evidence: r.Note})
 	}
 
-	delete(r.Test.Annotations, nettest.CommandAnnotation) // the output can be applied again
+	delete(r.Test.Annotations, v1alpha1.AnnotationCommand) // the output can be applied again
 	w.command.Observe()
 	return err
 }

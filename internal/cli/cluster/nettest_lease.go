@@ -6,6 +6,7 @@ import (
 	"io"
 	"time"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/output"
 	"github.com/posnet/posnet/internal/cli/test"
 	"github.com/posnet/posnet/internal/nettest"
@@ -39,7 +40,7 @@ func (l *commandLease) renew(ctx context.Context, state nettest.CommandState) {
 		value += " at " + l.sentAt.UTC().Format(time.RFC3339)
 	}
 
-	patch := fmt.Sprintf(`--patch={"metadata":{"annotations":{%q:%q}}}`, nettest.CommandAnnotation, value)
+	patch := fmt.Sprintf(`--patch={"metadata":{"annotations":{%q:%q}}}`, v1alpha1.AnnotationCommand, value)
 	_, err := l.cluster.output(ctx, "patch", testResource, l.test, fieldManager, "--type=merge", patch)
 	if err != nil && ctx.Err() == nil && !l.hasWarned {
 		l.hasWarned = true

@@ -149,7 +149,7 @@ func checkMining(
 	case last.State == v1alpha1.MiningFailed:
 		return false, errors.New(last.Message)
 	case !hasRequest(n, request):
-		return false, fmt.Errorf("another client has changed the annotation %s", mining.Annotation)
+		return false, fmt.Errorf("another client has changed the annotation %s", v1alpha1.AnnotationMine)
 	case last.State == "" && age > acceptTimeout, age > progressTimeout:
 		return false, usage.Unknown(fmt.Errorf("the operator has not reported for %v: check that it runs", age.Round(time.Second)))
 	}
@@ -157,7 +157,7 @@ func checkMining(
 }
 
 func hasRequest(n *v1alpha1.PosNetwork, request mining.Request) bool {
-	stored, err := mining.ParseRequest(n.Annotations[mining.Annotation])
+	stored, err := mining.ParseRequest(n.Annotations[v1alpha1.AnnotationMine])
 	return err == nil && stored.ID == request.ID
 }
 

@@ -186,7 +186,7 @@ func TestCheckMining(t *testing.T) {
 		"no progress":       {own.String(), running, progressTimeout + 1, false, "has not reported"},
 	} {
 		n := networkWith()
-		n.Annotations = map[string]string{mining.Annotation: tt.stored}
+		n.Annotations = map[string]string{v1alpha1.AnnotationMine: tt.stored}
 
 		if isFinished, err := checkMining(n, own, tt.last, tt.age); isFinished != tt.isFinished || !matches(err, tt.err) {
 			t.Errorf("%s: got %v, %v", name, isFinished, err)

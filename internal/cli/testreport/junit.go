@@ -110,7 +110,7 @@ func newSuite(r *Run, name string) junitSuite {
 	text := strings.Join(append(commandLines(r, math.MaxInt), summary(r, true)...), "\n") // the transcript has a limit
 	suite := junitSuite{Name: name, Time: junitTime(r.Duration()), Summary: strings.TrimPrefix(text, "\n"), caseNames: nameSet{}}
 	for _, f := range r.withPointsInNote().Facts() {
-		suite.Properties = append(suite.Properties, junitProperty{f.Key, f.Value})
+		suite.Properties = append(suite.Properties, junitProperty{strings.TrimPrefix(f.Key, v1alpha1.ReportPrefix), f.Value})
 	}
 
 	suite.addCommand(r)

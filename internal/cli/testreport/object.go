@@ -11,9 +11,6 @@ import (
 	"github.com/posnet/posnet/internal/cli/output"
 )
 
-// annotationPrefix precedes the key of a fact. As annotations, facts leave the object valid for -f.
-const annotationPrefix = "report.posnet.dev/"
-
 // Objects is the output of the command test.
 type Objects struct {
 	output.OneOf
@@ -64,13 +61,14 @@ func (r *Run) object() *testObject {
 	t.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind(v1alpha1.TestKind))
 
 	// The input can be the report of another run.
-	maps.DeleteFunc(t.Annotations, func(key, _ string) bool { return strings.HasPrefix(key, annotationPrefix) })
+	maps.DeleteFunc(t.Annotations, func(key, _ string) bool { return strings.HasPrefix(key, v1alpha1.ReportPrefix) })
 
+	// As annotations, facts leave the object valid for -f.
 	for _, f := range r.Facts() {
-		metav1.SetMetaDataAnnotation(&t.ObjectMeta, annotationPrefix+f.Key, f.Value)
+		metav1.SetMetaDataAnnotation(&t.ObjectMeta, f.Key, f.Value)
 	}
 	if r.Command != nil {
-		metav1.SetMetaDataAnnotation(&t.ObjectMeta, annotationPrefix+"command-output", r.Command.Output)
+		metav1.SetMetaDataAnnotation(&t.ObjectMeta, v1alpha1.AnnotationReportCommandOutput, r.Command.Output)
 	}
 
 	status := testStatus{PosTestStatus: t.Status, Results: r.Results}

@@ -119,24 +119,24 @@ func (r *Run) Duration() time.Duration {
 	return s.CompletionTime.Sub(s.StartTime.Time)
 }
 
-// Fact is a field of a run. Key is its name for programs, and Label that for people.
+// Fact is a field of a run. Key is its annotation in a report, and Label its name for people.
 type Fact struct{ Key, Label, Value string }
 
 // Facts returns the fields that apply.
 func (r *Run) Facts() []Fact {
 	logs := map[Driver]string{Processes: "logs and chains", Simulator: "messages and logs", Cluster: "logs"}
 	facts := []Fact{
-		{"experiments", "experiments", r.Experiments},
-		{"note", "note", r.Note},
-		{"driver", "driver", string(r.Driver)},
-		{"server", "server", r.Server},
-		{"programs", "programs", r.Programs},
-		{"seed", "seed", r.Seed},
-		{"timing", "timing of this seed", r.Timing},
-		{"replay", "replay", r.Replay},
-		{"logs", logs[r.Driver], r.Logs},
-		{"shrunk", "smallest failing test", r.Shrunk},
-		{"shrunk-replay", "run it with", r.ShrunkReplay},
+		{v1alpha1.AnnotationReportExperiments, "experiments", r.Experiments},
+		{v1alpha1.AnnotationReportNote, "note", r.Note},
+		{v1alpha1.AnnotationReportDriver, "driver", string(r.Driver)},
+		{v1alpha1.AnnotationReportServer, "server", r.Server},
+		{v1alpha1.AnnotationReportPrograms, "programs", r.Programs},
+		{v1alpha1.AnnotationReportSeed, "seed", r.Seed},
+		{v1alpha1.AnnotationReportTiming, "timing of this seed", r.Timing},
+		{v1alpha1.AnnotationReportReplay, "replay", r.Replay},
+		{v1alpha1.AnnotationReportLogs, logs[r.Driver], r.Logs},
+		{v1alpha1.AnnotationReportShrunk, "smallest failing test", r.Shrunk},
+		{v1alpha1.AnnotationReportShrunkReplay, "run it with", r.ShrunkReplay},
 	}
 	return slices.DeleteFunc(facts, func(f Fact) bool { return f.Value == "" })
 }

@@ -218,7 +218,9 @@ func summary(r *Run, withDetails bool) []string {
 	}
 
 	for _, f := range r.Facts() {
-		if withDetails || f.Key == "note" || f.Key == "timing" || f.Key == "logs" && r.Driver != Cluster {
+		isRemark := f.Key == v1alpha1.AnnotationReportNote || f.Key == v1alpha1.AnnotationReportTiming
+		isPathOfLogs := f.Key == v1alpha1.AnnotationReportLogs && r.Driver != Cluster
+		if withDetails || isRemark || isPathOfLogs {
 			lines = append(lines, f.Label+": "+f.Value)
 		}
 	}

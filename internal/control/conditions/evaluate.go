@@ -101,7 +101,7 @@ func forkRemedy(o Observation, height uint64) string {
 	}
 
 	return fmt.Sprintf(": replace the validator that differs from the others, or acknowledge it with the annotation %s=%d",
-		AnnotationAcknowledged, height)
+		v1alpha1.AnnotationAcknowledgedDivergence, height)
 }
 
 // BlockHashes returns the hashes that the node reported, by height.

@@ -23,7 +23,7 @@ type Observation struct {
 	Hibernated bool  // the nodes are stopped or stopping on purpose
 	HasPods    bool
 	Paused     bool
-	// AcknowledgedHeight is the value of AnnotationAcknowledged.
+	// AcknowledgedHeight is the value of v1alpha1.AnnotationAcknowledgedDivergence.
 	AcknowledgedHeight uint64
 	// StallTimeout is how long a block may take before the chain counts as stalled; 0: no limit.
 	StallTimeout time.Duration
@@ -76,17 +76,9 @@ type Issue struct {
 // Error implements error, so that functions can return an issue.
 func (i Issue) Error() string { return i.Message }
 
-// AnnotationAcknowledged of a network is the height up to which a user has acknowledged that
-// validators have different blocks. The condition Diverged ignores these.
-const AnnotationAcknowledged = "posnet.dev/acknowledged-divergence"
-
-// AnnotationAcknowledgedLoss of a network is the time at which the condition ChainLost became true, in RFC 3339. With it,
-// a user accepts that loss, and no later one.
-const AnnotationAcknowledgedLoss = "posnet.dev/acknowledged-loss"
-
-// AcknowledgedHeight returns the value of AnnotationAcknowledged, or 0 if it is no height.
+// AcknowledgedHeight returns the value of v1alpha1.AnnotationAcknowledgedDivergence, or 0 if it is no height.
 func AcknowledgedHeight(n *v1alpha1.PosNetwork) uint64 {
-	height, err := strconv.ParseUint(n.Annotations[AnnotationAcknowledged], 10, 64)
+	height, err := strconv.ParseUint(n.Annotations[v1alpha1.AnnotationAcknowledgedDivergence], 10, 64)
 	if err != nil {
 		return 0
 	}

@@ -1,6 +1,9 @@
 package hosts
 
-import "github.com/posnet/posnet/internal/control/conditions"
+import (
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/control/conditions"
+)
 
 // Two processes must never share a key. Normally the volume claim ensures that: it admits pods of one host only. A move
 // deletes the claim while the old process still runs. If that host fails just then, and its pod or its Node is deleted,
@@ -8,9 +11,6 @@ import "github.com/posnet/posnet/internal/control/conditions"
 //
 // The lock is on the Secret of the key. It outlasts the operator, the pods, a hibernation and each edit of the network.
 // Package move shows its place among the phases of a move.
-
-// AnnotationKeyLock of a validator's Secret names the host on which its key may still be in use.
-const AnnotationKeyLock = "posnet.dev/in-use-on"
 
 // MayUnlockKey reports whether a key is locked without need. hasClaim says that its claim exists, and is not deleted.
 func (p Placement) MayUnlockKey(hasClaim bool) bool {
@@ -36,5 +36,5 @@ func (p Placement) mayAwaitExitReport() bool {
 func (p Placement) lockIssue() (conditions.Issue, bool) {
 	return newIssue(conditions.ReasonNodeLost, "pod %s was moving off host %s, where its old process may still vote. "+
 		"Make sure that the host is shut down. Then unlock the key: kubectl annotate secret -n %s %s %s-",
-		p.Pod.Name, p.Host.Name, p.Pod.Namespace, p.Pod.Secret, AnnotationKeyLock)
+		p.Pod.Name, p.Host.Name, p.Pod.Namespace, p.Pod.Secret, v1alpha1.AnnotationKeyLock)
 }

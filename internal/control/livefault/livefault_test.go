@@ -224,7 +224,7 @@ func FuzzAnnotation(f *testing.F) {
 
 	f.Fuzz(func(t *testing.T, text string) {
 		n := newNetwork(1, 1, 1, 1)
-		n.Annotations = map[string]string{livefault.Annotation: text}
+		n.Annotations = map[string]string{v1alpha1.AnnotationFaults: text}
 		requests, _ := livefault.Stored(n.PosNetwork)
 
 		statuses := n.Plan(requests, start).Status(nil, nil)

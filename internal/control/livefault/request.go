@@ -25,9 +25,6 @@ const (
 	MaxRequests = message.MaxFaultNotices
 	// ConfirmTimeout is how long a command waits for the nodes, before it withdraws its fault.
 	ConfirmTimeout = 30 * time.Second
-
-	// Annotation of a PosNetwork has its requests as a JSON list.
-	Annotation = "posnet.dev/faults"
 )
 
 // Request is a fault that a user has ordered.
@@ -97,13 +94,14 @@ func Stopped(requests []Request, now time.Time) (names []string) {
 
 // Stored returns the requests in the annotation of a network.
 func Stored(n *v1alpha1.PosNetwork) (requests []Request, err error) {
-	text, isSet := n.Annotations[Annotation]
+	text, isSet := n.Annotations[v1alpha1.AnnotationFaults]
 	if !isSet {
 		return nil, nil
 	}
 
 	if json.Unmarshal([]byte(text), &requests) != nil || len(requests) > MaxRequests {
-		return nil, fmt.Errorf("the annotation %s is not a JSON list of at most %d objects with fault and until", Annotation, MaxRequests)
+		return nil, fmt.Errorf("the annotation %s is not a JSON list of at most %d objects with fault and until",
+			v1alpha1.AnnotationFaults, MaxRequests)
 	}
 	return requests, nil
 }

@@ -5,14 +5,12 @@ import (
 	"fmt"
 	"regexp"
 	"time"
+
+	"github.com/posnet/posnet/api/v1alpha1"
 )
 
-const (
-	// Annotation of a PosNetwork has a Request in JSON.
-	Annotation = "posnet.dev/mine"
-	// RequestTTL is how long a request lasts after its last change. Each reader measures that with its own clock.
-	RequestTTL = 10 * time.Second
-)
+// RequestTTL is how long a request lasts after its last change. Each reader measures that with its own clock.
+const RequestTTL = 10 * time.Second
 
 // Request asks the operator for blocks, so that the user needs no access to the authority's key.
 type Request struct {
@@ -28,10 +26,10 @@ var requestID = regexp.MustCompile(`^[-A-Za-z0-9]{1,64}$`)
 // ParseRequest decodes the value of the annotation.
 func ParseRequest(text string) (r Request, err error) {
 	if err := json.Unmarshal([]byte(text), &r); err != nil {
-		return Request{}, fmt.Errorf("the annotation %s is invalid: %w", Annotation, err)
+		return Request{}, fmt.Errorf("the annotation %s is invalid: %w", v1alpha1.AnnotationMine, err)
 	}
 	if !requestID.MatchString(r.ID) {
-		return Request{}, fmt.Errorf("the annotation %s is invalid: id must be 1 to 64 letters, digits or hyphens", Annotation)
+		return Request{}, fmt.Errorf("the annotation %s is invalid: id must be 1 to 64 letters, digits or hyphens", v1alpha1.AnnotationMine)
 	}
 	return r, nil
 }

@@ -19,16 +19,12 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 )
 
-const (
-	// annotationKeys of an object has its inheritedKeys in JSON.
-	annotationKeys = "posnet.dev/inherited"
-	// maxBytes of all keys and values. The operator caches a copy for each object, of which a network can have 600.
-	maxBytes = 16 << 10
-)
+// maxBytes of all keys and values. The operator caches a copy for each object, of which a network can have 600.
+const maxBytes = 16 << 10
 
 // operatorLabels are the labels of the operator outside of its own prefix.
 var operatorLabels = []string{
-	"app.kubernetes.io/name", "app.kubernetes.io/instance", "app.kubernetes.io/managed-by", "app.kubernetes.io/component",
+	v1alpha1.LabelName, v1alpha1.LabelInstance, v1alpha1.LabelManagedBy, v1alpha1.LabelComponent,
 }
 
 type inheritedKeys struct {
@@ -66,7 +62,7 @@ func isReserved(key string) bool {
 // Of returns what an object has inherited. It ignores reserved keys, because a pod template can set the annotation.
 func Of(o metav1.Object) v1alpha1.InheritedMetadata {
 	var keys inheritedKeys
-	if json.Unmarshal([]byte(o.GetAnnotations()[annotationKeys]), &keys) != nil {
+	if json.Unmarshal([]byte(o.GetAnnotations()[v1alpha1.AnnotationInherited]), &keys) != nil {
 		return v1alpha1.InheritedMetadata{}
 	}
 
@@ -78,14 +74,14 @@ func Of(o metav1.Object) v1alpha1.InheritedMetadata {
 
 // Remove removes what an object has inherited. It does not modify the maps of the object, which others may share.
 func Remove(o metav1.Object) {
-	if _, hasInherited := o.GetAnnotations()[annotationKeys]; !hasInherited {
+	if _, hasInherited := o.GetAnnotations()[v1alpha1.AnnotationInherited]; !hasInherited {
 		return
 	}
 
 	inherited := Of(o)
 	o.SetLabels(without(o.GetLabels(), inherited.Labels))
 	o.SetAnnotations(without(o.GetAnnotations(), inherited.Annotations))
-	delete(o.GetAnnotations(), annotationKeys)
+	delete(o.GetAnnotations(), v1alpha1.AnnotationInherited)
 }
 
 // Add adds metadata to an object that has inherited nothing, except for the keys that own has. own can be the object
@@ -99,7 +95,7 @@ func Add(o metav1.Object, m v1alpha1.InheritedMetadata, own metav1.Object) {
 
 	keys := inheritedKeys{Labels: slices.Sorted(maps.Keys(added)), Annotations: slices.Sorted(maps.Keys(annotations))}
 	text, _ := json.Marshal(keys) // strings cannot fail
-	annotations[annotationKeys] = string(text)
+	annotations[v1alpha1.AnnotationInherited] = string(text)
 
 	o.SetLabels(labels.Merge(o.GetLabels(), added))
 	o.SetAnnotations(labels.Merge(o.GetAnnotations(), annotations))

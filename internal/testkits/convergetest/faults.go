@@ -286,7 +286,7 @@ func (u *user) restoreSecrets() {
 	}
 
 	for _, backup := range slices.Backward(u.backups) {
-		i := indexOf(backup.Labels[resources.LabelValidator])
+		i := indexOf(backup.Labels[v1alpha1.LabelValidator])
 		if isNeeded := i < 0 || w.cluster.members[i].hasLostKeys(); isNeeded && find[*corev1.Secret](w.api, backup.Name) == nil {
 			w.api.create(backup)
 		}

@@ -9,6 +9,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/control/livefault"
 	"github.com/posnet/posnet/node/config/faultfile"
@@ -37,12 +38,12 @@ func (u *user) orderFault(kind string, i int, duration second) {
 
 	w.log("fault "+kind, nodeNames[i], "until", w.now+duration)
 	u.lastEdit = w.now
-	w.api.patch(n, fmt.Sprintf(`{"metadata":{"annotations":{%q:%q}}}`, livefault.Annotation, must(json.Marshal(admission.Requests))))
+	w.api.patch(n, fmt.Sprintf(`{"metadata":{"annotations":{%q:%q}}}`, v1alpha1.AnnotationFaults, must(json.Marshal(admission.Requests))))
 }
 
 func (u *user) clearFaults() {
 	w := u.world
-	w.api.patch(w.manifest, fmt.Sprintf(`{"metadata":{"annotations":{%q:null}}}`, livefault.Annotation))
+	w.api.patch(w.manifest, fmt.Sprintf(`{"metadata":{"annotations":{%q:null}}}`, v1alpha1.AnnotationFaults))
 }
 
 // isStopped reports whether a fault asks for the end of a member's pod, or has just done so.

@@ -12,7 +12,6 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/internal/control/hosts"
 	"github.com/posnet/posnet/internal/testkits/memcluster"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/types"
@@ -50,7 +49,7 @@ func (r *mirror) follow(e memcluster.Event) {
 	if o == nil {
 		o = e.Old
 	}
-	i := indexOf(o.GetLabels()[resources.LabelValidator])
+	i := indexOf(o.GetLabels()[v1alpha1.LabelValidator])
 	if a := w.operator.current; a != nil {
 		w.writes.check(e, i, a)
 	}
@@ -98,7 +97,7 @@ func (r *mirror) followSecret(i int, secret *corev1.Secret, e memcluster.Event) 
 
 	m := &w.cluster.members[i]
 	m.hasSecret = e.New != nil
-	m.lockHost = w.fleet.find(secret.Annotations[hosts.AnnotationKeyLock])
+	m.lockHost = w.fleet.find(secret.Annotations[v1alpha1.AnnotationKeyLock])
 
 	switch {
 	case e.Old == nil:

@@ -8,12 +8,13 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/labels"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
 )
 
 // operatorPod has the namespace and the label of an installation.
 var operatorPod = &corev1.Pod{
-	ObjectMeta: metav1.ObjectMeta{Namespace: "posnet-system", Labels: map[string]string{resources.LabelName: "posnet-operator"}},
+	ObjectMeta: metav1.ObjectMeta{Namespace: "posnet-system", Labels: map[string]string{v1alpha1.LabelName: "posnet-operator"}},
 }
 
 // admitsOperator reports whether the operator can connect to the API of a member.

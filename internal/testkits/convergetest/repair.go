@@ -9,7 +9,6 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
-	"github.com/posnet/posnet/internal/control/hosts"
 )
 
 // remedy is what a user does about a phrase in the status.
@@ -117,7 +116,7 @@ func (u *user) unlockKey(i int) {
 	if !w.cluster.members[i].hasSecret {
 		u.restoreSecrets()
 	}
-	w.api.patch(w.api.keys(i), fmt.Sprintf(`{"metadata":{"annotations":{%q:null}}}`, hosts.AnnotationKeyLock))
+	w.api.patch(w.api.keys(i), fmt.Sprintf(`{"metadata":{"annotations":{%q:null}}}`, v1alpha1.AnnotationKeyLock))
 }
 
 func (u *user) hasBrokenImage() bool {

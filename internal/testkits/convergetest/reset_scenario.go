@@ -9,7 +9,6 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/control/converge"
-	"github.com/posnet/posnet/internal/control/livefault"
 	"github.com/posnet/posnet/internal/control/reset"
 	"github.com/posnet/posnet/node/types"
 )
@@ -258,7 +257,7 @@ func (s *resetScenario) checkInstallation(id types.Hash) {
 	if w.status.NetworkID != id.String() {
 		w.violate(11, "the chain %s starts, but the status has announced %s", id, w.status.NetworkID)
 	}
-	if faults := w.manifest.Annotations[livefault.Annotation]; faults != "" {
+	if faults := w.manifest.Annotations[v1alpha1.AnnotationFaults]; faults != "" {
 		w.violate(11, "the new chain inherits the faults %s", faults)
 	}
 }

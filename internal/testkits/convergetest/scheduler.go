@@ -6,6 +6,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
 )
 
@@ -46,7 +47,7 @@ func (s *scheduler) place(i int) {
 }
 
 func (s *scheduler) isValidator(i int) bool {
-	return s.world.api.pod(i).Labels[resources.LabelRole] == resources.RoleValidator
+	return s.world.api.pod(i).Labels[v1alpha1.LabelRole] == resources.RoleValidator
 }
 
 // score counts the terms of the new pod and those of its neighbors, as Kubernetes does.

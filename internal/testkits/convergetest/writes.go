@@ -12,7 +12,6 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/control/converge"
-	"github.com/posnet/posnet/internal/control/hosts"
 	"github.com/posnet/posnet/internal/testkits/memcluster"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
@@ -77,11 +76,11 @@ func (a *writeAudit) checkKey(o kube.Object, i int) {
 
 	switch o.(type) {
 	case *appsv1.StatefulSet:
-		if key := o.GetAnnotations()[resources.AnnotationKey]; m.hasSecret && key != m.keys.sign.String() {
+		if key := o.GetAnnotations()[v1alpha1.AnnotationKey]; m.hasSecret && key != m.keys.sign.String() {
 			w.violate(2, "the StatefulSet of %s gets the key %s, which its Secret does not have", nodeNames[i], key)
 		}
 	case *corev1.Secret:
-		isUnlocked := m.lockHost != nil && o.GetAnnotations()[hosts.AnnotationKeyLock] == ""
+		isUnlocked := m.lockHost != nil && o.GetAnnotations()[v1alpha1.AnnotationKeyLock] == ""
 		mayRun := m.pod.host == m.lockHost || w.fleet.orphans[i].host != nil
 		if lacksClaim := !m.hasClaim || m.claimDeletedAt != 0; isUnlocked && mayRun && lacksClaim {
 			w.violate(7, "the key of %s is unlocked while its process may run on %s", nodeNames[i], m.lockHost)
