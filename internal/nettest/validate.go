@@ -42,10 +42,16 @@ func (s *step) findContradictions(path *field.Path) field.ErrorList {
 
 // CheckNetwork checks that a network has what the test needs: a faucet for the load, the validators that
 // steps and expressions name, and enough honest stake. It takes the edits of earlier steps into account.
-func (t *Test) CheckNetwork(network *v1alpha1.PosNetworkSpec) error {
+func (t *Test) CheckNetwork(network *v1alpha1.PosNetworkSpec) (err error) {
 	if t.load != nil && !ptr.Deref(network.Faucet.Enabled, false) {
 		return fmt.Errorf("the faucet of network %s is disabled, and the load needs tokens: "+
 			"set faucet.enabled to true, or remove the load", t.network)
+	}
+
+	if hasEdits := slices.ContainsFunc(t.steps, func(s step) bool { return s.Apply != nil }); hasEdits {
+		if network, err = withDefaults(network); err != nil {
+			return err
+		}
 	}
 
 	nodes := topology.Validators(network)
@@ -55,7 +61,6 @@ func (t *Test) CheckNetwork(network *v1alpha1.PosNetworkSpec) error {
 	for i := range t.steps {
 		s := &t.steps[i]
 		if s.Apply != nil {
-			var err error
 			if network, err = previewEdit(network, s.Apply.Raw); err != nil {
 				return fmt.Errorf("step %q: apply: %w", s.Name, err)
 			}

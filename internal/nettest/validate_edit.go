@@ -1,7 +1,6 @@
 package nettest
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 
@@ -68,18 +67,22 @@ func validateRule(text string) error {
 	return err
 }
 
-// previewEdit returns the spec after a valid edit, unless a running network cannot make that edit.
+// withDefaults returns a spec that previewEdit can compare with its result. Otherwise, a missing default would count as an edit.
+func withDefaults(spec *v1alpha1.PosNetworkSpec) (*v1alpha1.PosNetworkSpec, error) {
+	return manifest.Preview(spec, []byte("{}"))
+}
+
+// previewEdit returns the spec after a valid edit, unless a running network cannot make that edit. The spec must have its defaults.
 func previewEdit(spec *v1alpha1.PosNetworkSpec, text []byte) (*v1alpha1.PosNetworkSpec, error) {
-	unedited, uneditedErr := manifest.Preview(spec, []byte("{}")) // a missing default is no change
-	edited, editedErr := manifest.Preview(spec, text)
-	if err := cmp.Or(uneditedErr, editedErr); err != nil {
+	edited, err := manifest.Preview(spec, text)
+	if err != nil {
 		return nil, err
 	}
 
 	if len(edited.Validators) > maxNodes || len(topology.Validators(edited)) > maxNodes {
 		return nil, fmt.Errorf("the network would have more than %d nodes", maxNodes)
 	}
-	if name, isChanged := topology.ChangedField(unedited, edited); isChanged {
+	if name, isChanged := topology.ChangedField(spec, edited); isChanged {
 		return nil, fmt.Errorf("%s is part of the genesis, and a running network cannot change it", name)
 	}
 	return edited, nil
