@@ -94,7 +94,7 @@ func readBuiltInTest() (testCase, error) {
 		return testCase{}, err
 	}
 
-	c := testCase{network: n, source: builtInName}
+	c := testCase{network: n, networkFile: builtInName}
 	test, err := json.Marshal(tests[0].Fields)
 	if err == nil {
 		err = json.Unmarshal(test, &c.test)

@@ -68,6 +68,9 @@ func (f *ClusterFlags) RunExperiments(cmd *cobra.Command, cluster Cluster, args 
 		return nil, err
 	}
 	s, err := f.newSuite(cmd, f.settings, f.experiment)
+	if err == nil {
+		err = s.design.checkForRealNodes()
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -30,7 +30,7 @@ func (s clusterSource) cases(edit networkEditor) (cases []testCase, err error) {
 			return nil, fmt.Errorf("test %s: %w", t.Name, err)
 		}
 
-		c := testCase{test: t.DeepCopy(), network: n.DeepCopy(), testSource: s.objects.Source(t), snapshots: s.objects.Snapshots}
+		c := testCase{test: t.DeepCopy(), network: n.DeepCopy(), testFile: s.objects.Source(t), snapshots: s.objects.Snapshots}
 		makeTemporary(&c.network.Spec)
 		if err := edit(c.network); err != nil {
 			return nil, err

@@ -125,6 +125,9 @@ func (f *laptopFlags) parse(cmd *cobra.Command) (s suite, d laptopDriver, err er
 	if s, err = f.newSuite(cmd, f.settings, f.experiment); err != nil {
 		return s, nil, err
 	}
+	if err := s.design.checkForRealNodes(); err != nil && !f.simulate {
+		return s, nil, err
+	}
 
 	programs, err := validator.ParsePrograms(f.nodes)
 	if err != nil {

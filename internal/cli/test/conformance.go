@@ -108,7 +108,7 @@ func readConformanceTest(target string) (testCase, error) {
 		rename = strings.NewReplacer(conformanceTarget, target, target, conformanceTarget)
 	}
 
-	c := testCase{source: conformanceName}
+	c := testCase{networkFile: conformanceName}
 	if c.network, err = manifest.Read(conformanceName, strings.NewReader(rename.Replace(string(network)))); err != nil {
 		return testCase{}, err
 	}

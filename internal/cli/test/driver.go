@@ -23,7 +23,7 @@ type driver interface {
 	inputs(t *topology.Topology, spec *v1alpha1.PosNetworkSpec, hasEdits bool) []any
 
 	// newRun returns a run with its own copy of the test, and with the command that repeats it. Rounds count from 0.
-	// With experimentArgs, the run stands for a whole experiment.
+	// The command of a single combination has no experimentArgs. Those of the run that stands for a whole experiment are never empty.
 	newRun(c testCase, round int, experimentArgs []string) *testreport.Run
 	// run gives a result of newRun its verdict, which is Error if the test cannot run. It does not search for the cause of a
 	// failure. An error means that no further run can be trusted. Up to traits.parallel calls are concurrent.

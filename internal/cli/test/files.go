@@ -58,7 +58,7 @@ func (s fileSource) cases(edit networkEditor) ([]testCase, error) {
 			return nil, fmt.Errorf("test %s: %w", t.Name, err)
 		}
 		c.test = t
-		c.testSource = objects.Source(t)
+		c.testFile = objects.Source(t)
 		cases = append(cases, c)
 	}
 
@@ -83,7 +83,7 @@ func (s fileSource) cases(edit networkEditor) ([]testCase, error) {
 // newCase returns a case without a test, on one of the networks of objects.
 func (s fileSource) newCase(n *v1alpha1.PosNetwork, objects *manifest.Objects) testCase {
 	return testCase{
-		network: n, source: objects.Source(n), snapshots: objects.Snapshots, objects: objects.Unstructured,
+		network: n, networkFile: objects.Source(n), snapshots: objects.Snapshots, objects: objects.Unstructured,
 		command: s.command, programs: s.programs,
 	}
 }
@@ -149,7 +149,7 @@ func (s fileSource) onDevNetwork(given *manifest.Objects, edit networkEditor) (t
 	}
 
 	c := s.newCase(n, given)
-	c.source = devSource
+	c.networkFile = devSource
 	c.objects = []map[string]any{objects[0].Fields}
 
 	return c, edit(n)

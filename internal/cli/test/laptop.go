@@ -23,7 +23,8 @@ type laptop struct {
 
 func (laptop) check(c testCase) error {
 	if name := c.network.Spec.Ledger.Snapshot; name != "" && c.snapshot() == nil {
-		return fmt.Errorf("spec.ledger.snapshot is %s, but no file contains this snapshot: add its file with -f", name)
+		return fmt.Errorf("network %s: spec.ledger.snapshot is %s, but no file contains this snapshot: add its file with -f",
+			c.network.Name, name)
 	}
 	if err := plan.CheckTest(c.test, c.network); err != nil {
 		return err

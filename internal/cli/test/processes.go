@@ -72,7 +72,7 @@ func (d processDriver) runNodes(ctx context.Context, c testCase, r *testreport.R
 	var running *supervisor.Supervisor
 	o := testdriver.Options{
 		Network: supervisor.Options{
-			Manifest: n, Source: c.source, Snapshots: manifest.Snapshots{n.Spec.Ledger.Snapshot: c.snapshot()},
+			Manifest: n, Source: c.networkFile, Snapshots: manifest.Snapshots{n.Spec.Ledger.Snapshot: c.snapshot()},
 			Reset: true, Ports: d.ports, Programs: c.programs,
 		},
 		Test: r.Test, AllowsSlowHost: d.isConformance,

@@ -12,6 +12,9 @@ import (
 	"github.com/posnet/posnet/internal/cli/usage"
 )
 
+// csvError is a failure to begin the file of --csv. A second attempt would only repeat it.
+type csvError struct{ error }
+
 // Run calls runTests, and writes the reports however that ends. runTests returns all tests that it knows, also with
 // an error. Run returns an error unless all tests have passed and all reports are written.
 func (f *Flags) Run(cmd *cobra.Command, runTests func(*cobra.Command) ([]*testreport.Run, error)) error {
@@ -28,7 +31,8 @@ func (f *Flags) Run(cmd *cobra.Command, runTests func(*cobra.Command) ([]*testre
 	}
 
 	runs, err := runTests(cmd)
-	if len(runs) == 0 { // the command was refused, and the measurements of an earlier one can have taken hours
+	isRefused := len(runs) == 0 // the measurements of an earlier command can have taken hours
+	if _, isUnwritable := errors.AsType[csvError](err); isRefused || isUnwritable {
 		files = files.WithoutCSV()
 	}
 

@@ -75,13 +75,13 @@ func (s suite) runExperiments(ctx context.Context, d driver) ([]*testreport.Run,
 	})
 }
 
-// runEach runs one test after the other, until one cannot run. It returns all runs, unless it has not replaced the CSV.
+// runEach runs one test after the other, until one cannot run. It returns the runs, also with an error.
 func (s suite) runEach(
 	ctx context.Context, runs []*testreport.Run, run func(int, *testreport.Progress, *testreport.LiveCSV) error,
 ) ([]*testreport.Run, error) {
 	csv, err := testreport.StartLiveCSV(s.csv)
 	if err != nil {
-		return nil, err
+		return runs, csvError{err}
 	}
 	defer csv.Stop()
 

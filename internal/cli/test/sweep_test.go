@@ -28,11 +28,11 @@ type scriptedDriver struct {
 func (d scriptedDriver) traits() traits { return d.traitsOfRuns }
 
 func (d scriptedDriver) newRun(c testCase, _ int, _ []string) *testreport.Run {
-	return &testreport.Run{Test: &v1alpha1.PosTest{}, Replay: c.source}
+	return &testreport.Run{Test: &v1alpha1.PosTest{}, Replay: c.networkFile}
 }
 
 func (d scriptedDriver) run(ctx context.Context, c testCase, round int, r *testreport.Run, _ *testreport.Progress) error {
-	r.Test.Status = d.status(ctx, c.source, round)
+	r.Test.Status = d.status(ctx, c.networkFile, round)
 	return nil
 }
 
@@ -46,7 +46,7 @@ func (d scriptedDriver) compare(t *testing.T, factor experiment.Factor) *experim
 
 	var variants []variant
 	for _, value := range factor.Values {
-		variants = append(variants, variant{testCase{test: &v1alpha1.PosTest{}, network: &v1alpha1.PosNetwork{}, source: value}, []string{value}})
+		variants = append(variants, variant{testCase{test: &v1alpha1.PosTest{}, network: &v1alpha1.PosNetwork{}, networkFile: value}, []string{value}})
 	}
 
 	r, p := runWith(""), testreport.NewProgress(io.Discard, true)

@@ -14,15 +14,15 @@ import (
 type testCase struct {
 	test     *v1alpha1.PosTest
 	network  *v1alpha1.PosNetwork
-	settings settings // both have them already
+	settings settings // already applied to the test and the network
 
 	command  testcommand.Options
 	programs map[string]string // of nodes
 
-	source     string             // the file of the network
-	testSource string             // the file of the test, if the user has written it
-	snapshots  manifest.Snapshots // those that the network can name
-	objects    []map[string]any   // all of the files, as the user wrote them
+	networkFile string             // or the name of a built-in network
+	testFile    string             // if the user has written the test
+	snapshots   manifest.Snapshots // those that the network can name
+	objects     []map[string]any   // all of the files, as the user wrote them
 }
 
 // snapshot returns the one that the network names. It is nil if the network names none, or no file has it.
@@ -51,7 +51,7 @@ func loadCases(from source, s settings, d driver) ([]testCase, error) {
 		}
 
 		if err := d.check(*c); err != nil {
-			return nil, fmt.Errorf("%s: test %s: %w", cmp.Or(c.testSource, c.source), c.test.Name, err)
+			return nil, fmt.Errorf("%s: test %s: %w", cmp.Or(c.testFile, c.networkFile), c.test.Name, err)
 		}
 		if err := c.command.CheckRepeat(c.test, &c.network.Spec); err != nil {
 			return nil, err

@@ -2,8 +2,10 @@ package test
 
 import (
 	"errors"
+	"io"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/spf13/cobra"
@@ -109,5 +111,20 @@ func TestWorstRunDoesNotDependOnTheOrder(t *testing.T) {
 				t.Errorf("%s and %s have the wrong order", a, b)
 			}
 		}
+	}
+}
+
+func TestReportsListTheTestsIfTheCSVCannotBeWritten(t *testing.T) {
+	writeStudy(t, "", oneStep)
+
+	cmd := New()
+	cmd.SetOut(io.Discard)
+	cmd.SetErr(io.Discard)
+	cmd.SetArgs(strings.Fields("-f study.yaml --simulate --seeds 2 --csv study.yaml/rows.csv --junit junit.xml"))
+	err := cmd.ExecuteContext(t.Context())
+
+	report, _ := os.ReadFile("junit.xml")
+	if usage.ExitCode(err) != usage.ExitUnknown || strings.Count(err.Error(), "\n") > 0 || !strings.Contains(string(report), `name="a"`) {
+		t.Errorf("got %v, and the report\n%s", err, report)
 	}
 }

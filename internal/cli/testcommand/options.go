@@ -120,6 +120,11 @@ func (o Options) CheckRepeat(t *v1alpha1.PosTest, network *v1alpha1.PosNetworkSp
 		return nil
 	}
 
+	remedy := "remove the step or --repeat"
+	if o.isBuiltIn {
+		remedy = "set --repeat=false"
+	}
+
 	for _, s := range t.Spec.Steps {
 		var change string
 		switch {
@@ -132,8 +137,7 @@ func (o Options) CheckRepeat(t *v1alpha1.PosTest, network *v1alpha1.PosNetworkSp
 		default:
 			continue
 		}
-		return usage.Errorf("step %q of test %s cannot run twice, because %s: remove the step or --repeat",
-			s.Name, t.Name, change)
+		return usage.Errorf("step %q of test %s cannot run twice, because %s: %s", s.Name, t.Name, change, remedy)
 	}
 	return nil
 }
