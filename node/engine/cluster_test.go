@@ -19,6 +19,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/internal/signaturecache"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/store"
 	"github.com/posnet/posnet/node/types"
@@ -72,6 +73,10 @@ type messageHandler struct{ p2p.Handler }
 // fails if goroutines are left at its end.
 func runSynctest(t *testing.T, test func(t *testing.T)) {
 	t.Helper()
+
+	// To verify each other's signatures would take a third of the engines' time. The benchmarks must still do so.
+	signaturecache.Enable()
+
 	synctest.Test(t, test)
 }
 
