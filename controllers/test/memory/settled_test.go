@@ -2,6 +2,7 @@ package memory
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"testing"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"github.com/posnet/posnet/controllers"
 	"github.com/posnet/posnet/controllers/state"
 	"github.com/posnet/posnet/internal/control/hosts"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -102,7 +104,11 @@ func disturbances() map[string]func(*memoryCluster) {
 }
 
 func TestSettledNetworkReactsLikeAnyOther(t *testing.T) {
-	for name, disturb := range disturbances() {
+	all := disturbances()
+
+	for _, name := range suitetest.Sample(t, slices.Sorted(maps.Keys(all)), 5) {
+		disturb := all[name]
+
 		t.Run(name, func(t *testing.T) {
 			run := func(reusesResult bool) (facts []string) {
 				c := newSettledCluster(t)

@@ -18,6 +18,7 @@ import (
 	"github.com/posnet/posnet/controllers/internal/speclimits"
 	"github.com/posnet/posnet/controllers/internal/stored"
 	"github.com/posnet/posnet/internal/manifest/speccheck"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 // excesses are the limits of package speclimits. Each function exceeds one, and a higher level exceeds it further.
@@ -229,7 +230,7 @@ func TestNoUnlimitedFieldIsCopiedForEachNode(t *testing.T) {
 	}
 
 	specs := inflations(crd.Spec.Versions[0].Schema.OpenAPIV3Schema.Properties["spec"], "spec")
-	for _, path := range slices.Sorted(maps.Keys(specs)) {
+	for _, path := range suitetest.Sample(t, slices.Sorted(maps.Keys(specs)), 20) {
 		u := stored.Kind(v1alpha1.Kind)
 		u.Object["spec"] = specs[path]
 		n, errs := stored.Decode[v1alpha1.PosNetwork](u)

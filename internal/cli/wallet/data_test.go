@@ -6,17 +6,22 @@ import (
 	"testing"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 // Data with any character can be read back from the table, and cannot act on a terminal.
 func TestFormatDataOfEachCharacter(t *testing.T) {
 	canAct := func(r rune) bool { return !unicode.IsGraphic(r) && !unicode.Is(unicode.Join_Control, r) }
 
+	var characters []rune
 	for r := range unicode.MaxRune + 1 {
-		if !utf8.ValidRune(r) {
-			continue
+		if utf8.ValidRune(r) {
+			characters = append(characters, r)
 		}
+	}
 
+	for _, r := range suitetest.Sample(t, characters, 13) {
 		text := "a" + string(r)
 		shown := formatData([]byte(text))
 		unquoted, _ := strconv.Unquote(shown)

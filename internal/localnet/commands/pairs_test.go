@@ -9,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/internal/control/mining"
 	"github.com/posnet/posnet/internal/localnet/admin"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/config/clockfile"
 	"github.com/posnet/posnet/node/types"
 )
@@ -96,14 +97,16 @@ func TestEachPairOfCommands(t *testing.T) {
 	nothing := command{run: func(*fixture) error { return nil }}
 
 	for _, first := range allCommands {
-		alone := playPair(t, first, nothing, afterwards)
-		if alone.first != nil {
-			t.Fatalf("%s: %v", first.name, alone.first)
-		}
+		t.Run(first.name, func(t *testing.T) {
+			alone := playPair(t, first, nothing, afterwards)
+			if alone.first != nil {
+				t.Fatal(alone.first)
+			}
 
-		for _, second := range allCommands {
-			t.Run(first.name+","+second.name, func(t *testing.T) { checkPair(t, first, second, alone) })
-		}
+			for _, second := range suitetest.Sample(t, allCommands, 8) {
+				t.Run(second.name, func(t *testing.T) { checkPair(t, first, second, alone) })
+			}
+		})
 	}
 }
 

@@ -10,6 +10,7 @@ package suitetest
 
 import (
 	"flag"
+	"hash/crc32"
 	"os"
 	"os/exec"
 	"testing"
@@ -38,13 +39,38 @@ func FullOnly(t testing.TB, reason string) {
 }
 
 // Long leaves a test to the merge check, which runs it with the sizes and the seed of the first tier. Use it for a
-// simulation or a search that takes half a processor second or more. Any -run that matches the test runs it, too.
+// simulation or a search that takes a third of a processor second or more, if a quicker test covers that kind of
+// behavior. Any -run that matches the test runs it, too.
 func Long(t testing.TB) {
 	t.Helper()
 
-	if isSelected := flag.Lookup("test.run").Value.String() != ""; !isSelected {
-		FullOnly(t, "a long test, which -run also selects")
+	if !includesLongTests() {
+		t.Skip(fullPrefix + "a long test, which -run also selects")
 	}
+}
+
+// Sample is Long for a part of a test. It returns all cases where long tests run, and otherwise one in every stride
+// cases, but at least one. The test's name decides on the first, so that subtests with similar lists try different ones.
+func Sample[T any](t testing.TB, cases []T, stride int) []T {
+	t.Helper()
+
+	if includesLongTests() || len(cases) == 0 {
+		return cases
+	}
+	t.Log(fullPrefix + "all cases, which -run also selects")
+
+	var sample []T
+	first := crc32.ChecksumIEEE([]byte(t.Name())) % uint32(min(stride, len(cases)))
+	for i := int(first); i < len(cases); i += stride {
+		sample = append(sample, cases[i])
+	}
+	return sample
+}
+
+func includesLongTests() bool {
+	isSelected := flag.Lookup("test.run").Value.String() != ""
+
+	return isSelected || isFull()
 }
 
 // ByTier returns quick in the first tier and full in the second, such as a number of seeds.
