@@ -8,6 +8,7 @@ import (
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/client/light"
 	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/internal/verify"
 	"github.com/posnet/posnet/internal/verify/source"
@@ -17,6 +18,7 @@ import (
 
 // Everything that reads the changes of the validator set works on a node that has pruned most of them.
 func TestClientsOfPrunedChanges(t *testing.T) {
+	suitetest.Long(t)
 	t.Parallel()
 
 	const blocks, oldest = 30, 25

@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/manifest/topology"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 // templateHashes returns by validator what decides whether its pod restarts.
@@ -57,6 +58,8 @@ func settingEdits(t *testing.T) []v1alpha1.Validator {
 // A setting of a validator has the effect that it has for the network, on the replicas of that validator only. Its
 // removal from the spec restarts no pod.
 func TestOverridesAffectOneValidator(t *testing.T) {
+	suitetest.Long(t)
+
 	edits := settingEdits(t)
 
 	rapid.Check(t, func(rt *rapid.T) {

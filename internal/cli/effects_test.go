@@ -11,6 +11,7 @@ import (
 
 	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/inprocess"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -113,6 +114,7 @@ func awaitPoolSize(t *testing.T, n *inprocess.Network, size int) {
 
 // Only a reading of 0 cancels. The network has no staking, and its validators still have names.
 func TestHistoryOfReadings(t *testing.T) {
+	suitetest.Long(t)
 	t.Parallel()
 
 	n := startNetwork(t, "pool.size >= 1")

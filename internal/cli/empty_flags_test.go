@@ -8,9 +8,12 @@ import (
 
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/testkits/flagtest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 func TestEmptyFlagsAreRefused(t *testing.T) {
+	suitetest.Long(t)
+
 	for _, newProgram := range []func(string) *cobra.Command{newRoot, newPluginRoot} {
 		run := func(args []string) error {
 			root := newProgram("v1")

@@ -19,6 +19,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/inprocess"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/internal/testkits/topologytest"
 	"github.com/posnet/posnet/node"
@@ -157,6 +158,8 @@ var otherOperations = []string{
 
 // A query tells "none" from "not on this node" and from "no such thing".
 func TestQueriesExplainEmptyResults(t *testing.T) {
+	suitetest.Long(t)
+
 	urls := startCutOff(t)
 	urls[pruned] = startPruned(t)
 	isolate(t)

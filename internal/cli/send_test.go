@@ -18,6 +18,7 @@ import (
 	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/inprocess"
 	"github.com/posnet/posnet/internal/testkits/relaytest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/internal/testkits/topologytest"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -69,6 +70,8 @@ func awaitSpent(t *testing.T, n *inprocess.Network, tokens uint64) {
 }
 
 func TestConcurrentSends(t *testing.T) {
+	suitetest.Long(t)
+
 	n := startNetwork(t, "pool.size >= 1")
 	trusting := []string{"1"}
 	verifying := []string{"1", "--network", n.Genesis.Network().String()}
@@ -247,6 +250,7 @@ func BenchmarkSend(b *testing.B) {
 
 // A script can pass an optional reference.
 func TestEmptyDataIsNoData(t *testing.T) {
+	suitetest.Long(t)
 	t.Parallel()
 
 	n := startNetwork(t, "pool.size >= 1")

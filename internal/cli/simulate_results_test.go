@@ -12,6 +12,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/experiment"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 // paceManifest builds blocks all the time, so that their number depends on the latency.
@@ -59,6 +60,8 @@ func simulatePace(t *testing.T, flags string) (report seedsReport, text string) 
 }
 
 func TestResultsAreThoseOfEachSeedAlone(t *testing.T) {
+	suitetest.Long(t)
+
 	isolate(t)
 
 	all, text := simulatePace(t, "--seed 3 --seeds 3")

@@ -20,6 +20,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/experiment"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 // vary simulates the tests of a manifest in the current directory.
@@ -33,6 +34,8 @@ func vary(t *testing.T, manifest string, args ...string) (report seedsReport, er
 }
 
 func TestCombinationIsTheTestWithItsFlags(t *testing.T) {
+	suitetest.Long(t)
+
 	isolate(t)
 
 	report, err := vary(t, paceManifest, "--seed=3", "--seeds=2", "--spec=builder: {when: manual}",
@@ -88,6 +91,8 @@ func TestSharesAreThoseOfEachCombination(t *testing.T) {
 var strictManifest = paceManifest[:strings.Index(paceManifest, "---\n")] + "---\n" + strictTest
 
 func TestFailedCombinationIsAResult(t *testing.T) {
+	suitetest.Long(t)
+
 	isolate(t)
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(0))
 

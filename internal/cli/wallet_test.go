@@ -16,6 +16,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/inprocess"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/internal/testkits/topologytest"
 	"github.com/posnet/posnet/node/types"
 )
@@ -130,6 +131,7 @@ func TestInterruptedMint(t *testing.T) {
 
 // The last transfers of a load do not wait for a third record.
 func TestLoadWithRule(t *testing.T) {
+	suitetest.Long(t)
 	t.Parallel()
 
 	n := startClassroom(t)

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/internal/manifest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 // yamlInputs are parts of a spec, in one line. Each has an error, or else a pattern for the value that is read.
@@ -86,6 +87,8 @@ spec:
 )
 
 func TestEveryEntranceReadsYAMLAlike(t *testing.T) {
+	suitetest.Long(t)
+
 	isolate(t)
 	must(t, os.WriteFile("plain.yaml", []byte(networkBeforeSpec), 0o600))
 

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 const manifestHeader = "apiVersion: posnet.dev/v1alpha1\nkind: PosNetwork\nmetadata: {name: alpha}\nspec:\n"
@@ -188,6 +190,8 @@ func TestManyProblems(t *testing.T) {
 
 // TestLongList checks that only the first items of a list that is too long are validated.
 func TestLongList(t *testing.T) {
+	suitetest.Long(t)
+
 	text := manifestHeader + "  validators:\n" + strings.Repeat("  - {name: a, stake: -1}\n", 20_000)
 	_, err := Read("m.yaml", strings.NewReader(text))
 	var e *Error

@@ -197,6 +197,8 @@ func TestLargestSnapshot(t *testing.T) {
 
 // The total of objects stands for those of bytes and values, which the same call counts.
 func TestEachWayOfReadingAFileCountsInTheTotal(t *testing.T) {
+	suitetest.Long(t)
+
 	t.Chdir(t.TempDir())
 
 	objects := func(n int) string { return strings.Repeat("---\n"+namespaceYAML, n) }

@@ -16,6 +16,7 @@ import (
 	sigsyaml "sigs.k8s.io/yaml"
 
 	"github.com/posnet/posnet/internal/manifest/document"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 // numericField is a field of a CRD that takes a number.
@@ -127,6 +128,8 @@ func meaning(text string) any {
 }
 
 func TestIntegerIsAcceptedIfPeopleAndKubectlAgree(t *testing.T) {
+	suitetest.Long(t)
+
 	texts := genText(
 		"0", "1", "7", "8", "10", "000", "_", "_000", ",000", ".", ".000", ".0", ".5", "e3 ", "E+06 ", "e-1 ", "e-400 ",
 		"0x", "0o", "0b", "+", ":30", "9007199254740991", "9007199254740993", ".00000000000000000001",

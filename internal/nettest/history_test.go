@@ -74,6 +74,8 @@ func (s script) observe(n *network, o *nettest.Observation) {
 // The step starts after one second. From then on, neither the times of the observations nor restarts of the runner
 // change a result.
 func TestResultFollowsFromTheHistory(t *testing.T) {
+	suitetest.Long(t)
+
 	seed := suitetest.Seed(t)
 	rng := rand.New(rand.NewPCG(seed, 0))
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/internal/verify"
 	"github.com/posnet/posnet/internal/verify/source"
@@ -212,6 +213,8 @@ func faultCases() map[string]struct {
 }
 
 func TestPrunedFaults(t *testing.T) {
+	suitetest.Long(t)
+
 	made := testchain.FeatureChainWithoutGuests()
 	for name, w := range faultCases() {
 		t.Run(name, func(t *testing.T) {
@@ -286,6 +289,8 @@ func TestTrusted(t *testing.T) {
 
 // Chains are compared at the heights that both have.
 func TestPrunedAgainstFull(t *testing.T) {
+	suitetest.Long(t)
+
 	made := testchain.FeatureChainWithoutGuests()
 	forked := new(testchain.Chain)
 	*forked = *made

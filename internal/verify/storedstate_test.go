@@ -4,6 +4,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/store"
@@ -70,6 +71,8 @@ func storeWithState(t *testing.T, made *testchain.Chain, dir string, height int)
 
 // The same applies to pruned chains.
 func TestStoredStateOfEachHeightPruned(t *testing.T) {
+	suitetest.Long(t)
+
 	for state, fault := range map[int]bool{19: false, 20: false, 18: true} {
 		for _, below := range []uint64{5, 20} {
 			made := testchain.FeatureChainWithoutGuests()

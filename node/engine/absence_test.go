@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -47,6 +48,8 @@ func blockMainLoop(n *testNode) func() {
 }
 
 func TestConnectedValidatorThatCannotVote(t *testing.T) {
+	suitetest.Long(t)
+
 	for name, tt := range map[string]struct {
 		impair func(*testNode) (repair func())
 		want   message.AbsenceReason

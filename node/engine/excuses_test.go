@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/engine/duties"
 	"github.com/posnet/posnet/node/ledger/staking"
@@ -57,6 +58,8 @@ func TestSilentValidatorIsExcusedOnlyBriefly(t *testing.T) {
 }
 
 func TestGraceExcusesSingleValidators(t *testing.T) {
+	suitetest.Long(t)
+
 	runSynctest(t, func(t *testing.T) {
 		w := prepareVersion3Cluster(t, []uint64{1e6, 1e6, 1e6, 100, 100})
 		for _, n := range w.nodes {
@@ -119,6 +122,8 @@ func TestValidatorThatOnlyPrecommitsNilIsJailed(t *testing.T) {
 
 // The new weights need a validator that is always just on time, but never with a precommit that counts.
 func TestWaitsInVainBecomeRare(t *testing.T) {
+	suitetest.Long(t)
+
 	runSynctest(t, func(t *testing.T) {
 		const blocks, waits = 40, 6
 

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/engine/duties"
 	"github.com/posnet/posnet/node/p2p"
@@ -21,6 +22,8 @@ func forStakingVersions(t *testing.T, test func(t *testing.T, version uint32)) {
 
 // To the nodes, a revert is a restart of all of them.
 func TestFullRestartChangesNoEpoch(t *testing.T) {
+	suitetest.Long(t)
+
 	const epoch, blocks, noRestart = 4, 6, 0
 
 	// The last validator is too slow for the first quorum, but the weights after the delegation have no quorum without it.
@@ -110,6 +113,8 @@ func (w *testCluster) stopEach() {
 
 // The late validator is in the stored certificate, and the first new block comes long after the start.
 func TestLateValidatorIsNotJailedAfterFullRestart(t *testing.T) {
+	suitetest.Long(t)
+
 	for name, behind := range map[string][]int{"equal heights": nil, "one is behind": {1}, "two are behind": {1, 2}} {
 		t.Run(name, func(t *testing.T) {
 			forStakingVersions(t, func(t *testing.T, version uint32) {

@@ -120,6 +120,8 @@ func TestReadingsAreIncludedOnce(t *testing.T) {
 }
 
 func TestGuestLeaves(t *testing.T) {
+	suitetest.Long(t)
+
 	for name, leave := range map[string]func(w *testCluster){
 		"by itself":              func(w *testCluster) { w.nodes[1].Leave(testKey("guest").Public()) },
 		"as its host restarts":   func(w *testCluster) { w.stop(1); w.start(1) },

@@ -5,6 +5,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/consensus"
@@ -108,6 +109,8 @@ func TestLockstepGoesOnWithoutAValidator(t *testing.T) {
 
 // With its deposit, the slow validator has a third of the stake. So the others cannot end the epoch without its precommit.
 func TestLatePrecommitDelaysNoEpochInLockstep(t *testing.T) {
+	suitetest.Long(t)
+
 	for slow := range fourEqual {
 		runSynctest(t, func(t *testing.T) {
 			w := prepareStakingCluster(t, fourEqual, manual)

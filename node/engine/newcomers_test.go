@@ -44,6 +44,8 @@ func (w *testCluster) addNewcomers() {
 }
 
 func TestNewValidatorsProposeOnAnIdleChain(t *testing.T) {
+	suitetest.Long(t)
+
 	meanwhile := map[string]func(*testCluster){
 		"nothing":          func(*testCluster) {},
 		"founder restarts": func(w *testCluster) { w.stop(0); w.start(0) },

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 // outweigh gives a validator nearly all the stake.
@@ -90,6 +92,8 @@ func TestWipedValidatorsWaitForASilentFullNode(t *testing.T) {
 }
 
 func TestWipedValidatorReturnsOnAnIdleChainWithoutSomePeers(t *testing.T) {
+	suitetest.Long(t)
+
 	for _, blocks := range []int{0, 3} {
 		withAndWithoutStaking(t, fourEqual, func(_ *testing.T, w *testCluster) {
 			w.addFullNode()

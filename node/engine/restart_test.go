@@ -177,6 +177,8 @@ func TestLockedBlockIsSentToPeers(t *testing.T) {
 
 // The clock check does not apply to a locked block that is proposed again.
 func TestLockedBlockAfterClocksAreSetBack(t *testing.T) {
+	suitetest.Long(t)
+
 	stakes, disks := []uint64{25, 25, 25, 25}, []*store.Data{}
 	runSynctest(t, func(t *testing.T) {
 		w := newTestCluster(t, stakes, nil)

@@ -39,6 +39,8 @@ func TestSlowValidatorSignsEveryBlock(t *testing.T) {
 
 // The rounds of a stopped validator fail. A slow one sends its precommits for nil after the others have decided.
 func TestSlowValidatorSignsBlocksOfLaterRounds(t *testing.T) {
+	suitetest.Long(t)
+
 	runSynctest(t, func(t *testing.T) {
 		w := prepareStakingCluster(t, []uint64{1e6, 1e6, 1e6, 100, 1e6}, onDemand)
 		w.genesis.Params.Staking.Downtime.MinSignedPercent = 0

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/ledger/staking"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/types"
@@ -57,6 +58,8 @@ func (w *testCluster) proposeTwice(witness, offender int, height uint64) {
 
 // A full node sees the conflict while its messages are lost, and restarts. The chain is idle.
 func TestEvidenceOfAFullNodeIsSlashedOnce(t *testing.T) {
+	suitetest.Long(t)
+
 	const offender, fullNode = 3, 4
 
 	for name, c := range map[string]struct {

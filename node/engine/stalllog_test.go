@@ -26,6 +26,8 @@ func withClockSetBack(g *genesis.Genesis, _ []*config.Config) {
 // A chain continues at once after all clocks were set back, with the time of its newest block, and
 // logs the cause once.
 func TestClocksSetBack(t *testing.T) {
+	suitetest.Long(t)
+
 	runSynctest(t, func(t *testing.T) {
 		w := newTestCluster(t, []uint64{25, 25, 25, 25}, withClockSetBack)
 		began := time.Now()

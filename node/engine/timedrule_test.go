@@ -137,6 +137,8 @@ func forEachExample(t *testing.T, test func(t *testing.T, e ruleExample, interva
 }
 
 func TestRuleFiresWhenItBecomesTrue(t *testing.T) {
+	suitetest.Long(t)
+
 	for _, validators := range []int{1, 4} {
 		t.Run(fmt.Sprint("validators=", validators), func(t *testing.T) {
 			forEachExample(t, func(t *testing.T, e ruleExample, interval time.Duration) {
@@ -155,6 +157,8 @@ func TestRuleFiresWhenItBecomesTrue(t *testing.T) {
 
 // The others pass, which can take a round for each of them.
 func TestRuleOfOneValidatorFiresWhenItBecomesTrue(t *testing.T) {
+	suitetest.Long(t)
+
 	forEachExample(t, func(t *testing.T, e ruleExample, interval time.Duration) {
 		w := prepareTimedCluster(t, interval, e.rule, never, "idle >= duration('1h')", "pool.age >= duration('1h')")
 		w.startAll()
@@ -204,6 +208,8 @@ func (w *testCluster) expectLateWins(late int) {
 }
 
 func TestLateCommitCostsNoTurn(t *testing.T) {
+	suitetest.Long(t)
+
 	const late, rule = 2, "idle >= duration('300ms')"
 	old := unforeseen(rule)
 

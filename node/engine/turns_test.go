@@ -82,6 +82,8 @@ func (w *testCluster) playTurns(node int, eachHeight func()) {
 }
 
 func TestSlowDiskCostsNoTurn(t *testing.T) {
+	suitetest.Long(t)
+
 	const slow = 2
 
 	for _, c := range []struct {
@@ -175,6 +177,8 @@ func TestRestartTakesNoTurn(t *testing.T) {
 
 // Restarted validators cannot know whether the first-drawn one is down, or has committed the head late.
 func TestRestartsDelayTheBlockOfAStoppedValidatorWithinLimits(t *testing.T) {
+	suitetest.Long(t)
+
 	const due, byIdle, byAge = 10 * time.Second, "idle >= duration('10s')", "pool.age >= duration('10s')"
 
 	for name, c := range map[string]struct {

@@ -41,6 +41,8 @@ func (m *dialBarrier) dial(ctx context.Context, _, address string) (net.Conn, er
 // TestSimultaneousDial: two nodes that dial each other simultaneously end up with one link of each
 // kind, the same on both sides. Neither handler is notified of a link that is closed again.
 func TestSimultaneousDial(t *testing.T) {
+	suitetest.Long(t)
+
 	for round := range suitetest.ByTier(t, 50, 200) {
 		together := &dialBarrier{size: 4, open: make(chan struct{})} // two ends, two links
 		nodes := newNetwork(t, 2, func(_ int, c *Config) { c.Dial = together.dial })

@@ -11,6 +11,7 @@ import (
 
 	"github.com/gorilla/websocket"
 
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/internal/testkits/virtualtest"
 	"github.com/posnet/posnet/node/rpc"
 	"github.com/posnet/posnet/node/types"
@@ -22,6 +23,8 @@ const attackTimeout = 2 * testTimeout
 
 // Idle connections do not exclude other clients, not even those behind the same router.
 func TestIdleConnectionsAreReplaced(t *testing.T) {
+	suitetest.Long(t)
+
 	address := serve(t, newFakeBackend(), rpc.Options{ReplaceAfter: time.Nanosecond})
 	for range 1000 {
 		connect(t, address)

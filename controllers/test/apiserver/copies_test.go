@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/testkits/await"
 	testkube "github.com/posnet/posnet/internal/testkits/kubetest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 type object = unstructured.Unstructured
@@ -167,6 +168,7 @@ func TestObjectsWithoutLabels(t *testing.T) {
 
 // The authority of another network does not replace the genesis that the nodes run.
 func TestAuthorityOfAnotherNetwork(t *testing.T) {
+	suitetest.Long(t)
 	t.Parallel()
 	r := newEnvWithoutPods(t)
 	for _, name := range []string{"alpha", "beta"} {

@@ -17,6 +17,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/state"
 	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 var experimentLabels = map[string]string{v1alpha1.LabelExperiment: "study"}
@@ -72,6 +73,7 @@ func TestExpiry(t *testing.T) {
 
 // The role of an earlier release lacks the right to delete tests.
 func TestRefusedExpiry(t *testing.T) {
+	suitetest.Long(t)
 	t.Parallel()
 	r := newEnvWithoutPods(t)
 

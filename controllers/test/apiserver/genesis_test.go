@@ -10,10 +10,12 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 // The kubelet keeps an immutable ConfigMap while any pod on its node mounts one of that name.
 func TestImmutableConfigMapsAreNamedByContent(t *testing.T) {
+	suitetest.Long(t)
 	t.Parallel()
 	r := newEnvWithoutPods(t)
 	r.apply("alpha", fourValidators)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/control/converge"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 // awaitHeartbeat lets time pass until the next heartbeat. The clock keeps running, because a step can outdate the poll of
@@ -25,6 +26,7 @@ func (r *testEnv) awaitHeartbeat(network string) {
 }
 
 func TestHeartbeatDuringBackoff(t *testing.T) {
+	suitetest.Long(t)
 	t.Parallel()
 	r := newEnvWithoutPods(t)
 	r.requests.setFailure(func(q *http.Request) int {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 // The tests of this file are the reconciler's part of the first tier, which has no controller that creates pods.
@@ -37,6 +38,7 @@ func TestObjectsAloneAreNotReady(t *testing.T) {
 }
 
 func TestNewOperatorRestoresTheSameNetwork(t *testing.T) {
+	suitetest.Long(t)
 	t.Parallel()
 	r := newEnvWithoutPods(t)
 	all := allObjects("alpha", "alice", "bob", "carol", "dave")

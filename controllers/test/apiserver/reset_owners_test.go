@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/control/reset"
 	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 // These tests need the managed fields of a real API server. A suspended network is reset without any pod.
@@ -74,6 +75,7 @@ func TestCommandTakesNoFieldFromGit(t *testing.T) {
 }
 
 func TestWaitingRequestOfACommandIsWithdrawn(t *testing.T) {
+	suitetest.Long(t)
 	t.Parallel()
 	r := newEnvWithoutPods(t)
 	r.deploy("alpha", suspended)

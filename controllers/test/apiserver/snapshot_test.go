@@ -19,6 +19,7 @@ import (
 	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
 )
@@ -216,6 +217,7 @@ func TestSnapshotFromFile(t *testing.T) {
 }
 
 func TestSnapshotFromTheFutureIsRefused(t *testing.T) {
+	suitetest.Long(t)
 	t.Parallel()
 	r := newEnvWithoutPods(t)
 	s := exampleSnapshot(3)

@@ -9,6 +9,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/internal/testkits/memcluster"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 // refuseBudget plays a policy against each write of one budget, except for its deletion.
@@ -23,6 +24,8 @@ func (c *memoryCluster) refuseBudget(name string) {
 
 // Pods change between the shared budget and their own: b has a third of the stake, and d has a last copy.
 func TestPodKeepsItsBudgetUntilTheNextIsWritten(t *testing.T) {
+	suitetest.Long(t)
+
 	settings := map[string]*bool{"unset": nil, "false": new(false), "true": new(true)}
 
 	for _, change := range [][2]string{{"false", "unset"}, {"unset", "false"}, {"true", "unset"}, {"unset", "true"}} {

@@ -11,6 +11,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/stored"
 	"github.com/posnet/posnet/internal/testkits/memcluster"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 func (c *memoryCluster) createOpenSnapshot(name string) *v1alpha1.PosSnapshot {
@@ -49,6 +50,8 @@ func newSuspendedCluster(t *testing.T) *memoryCluster {
 }
 
 func TestResetStallsIfNoNodeCanSaveItsSnapshot(t *testing.T) {
+	suitetest.Long(t)
+
 	for name, tt := range map[string]struct {
 		resumes, hasSnapshot bool
 		afterSnapshot        string

@@ -16,6 +16,7 @@ import (
 	"github.com/posnet/posnet/controllers/resources"
 	"github.com/posnet/posnet/controllers/state"
 	"github.com/posnet/posnet/internal/control/reset"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/config"
 )
 
@@ -210,6 +211,8 @@ func TestResetDeletesNothingUnlessItCanSucceed(t *testing.T) {
 }
 
 func TestResetRepairs(t *testing.T) {
+	suitetest.Long(t)
+
 	for name, damage := range map[string]func(*memoryCluster){
 		"lost keys": func(c *memoryCluster) { c.remove("alpha-b-keys", &corev1.Secret{}) },
 		"only volumes are left": func(c *memoryCluster) {

@@ -116,6 +116,8 @@ func newExemptCluster(t *testing.T, exceed func(*v1alpha1.PosNetworkSpec, int)) 
 }
 
 func TestEarlierNetworkKeepsWhatExceedsALimit(t *testing.T) {
+	suitetest.Long(t)
+
 	for reason, exceed := range excesses {
 		t.Run(reason, func(t *testing.T) {
 			c := newExemptCluster(t, exceed)

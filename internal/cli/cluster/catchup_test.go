@@ -7,6 +7,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 // replaySeconds exceeds the limits of all commands.
@@ -26,6 +27,8 @@ func daveReplays(m *memoryCluster) {
 }
 
 func TestNoLimitEndsDuringAReplay(t *testing.T) {
+	suitetest.Long(t)
+
 	checkCommands(t, map[string]commandCase{
 		"replace": {
 			args: "replace net dave --timeout 9500ms", prepare: daveReplays,

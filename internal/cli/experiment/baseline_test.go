@@ -132,6 +132,8 @@ func TestBaselineHasEqualValuesOfTheOtherFactors(t *testing.T) {
 
 // Without an effect, the marks must be as rare as the legend says. With one, the interval must contain it equally often.
 func TestErrorRateOfTheBaseline(t *testing.T) {
+	suitetest.Long(t)
+
 	const trials = 1000
 	seed := suitetest.Seed(t)
 	random := rand.New(rand.NewPCG(seed, 0))

@@ -16,6 +16,7 @@ import (
 	"github.com/posnet/posnet/internal/control/poll"
 	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/inprocess"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/engine"
 	"github.com/posnet/posnet/node/rpc"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -68,6 +69,7 @@ func networkStatus(s *nodemonitor.Snapshot) v1alpha1.PosNetworkStatus {
 }
 
 func TestNodeRestart(t *testing.T) {
+	suitetest.Long(t)
 	t.Parallel()
 	n := startNetwork(t, frequentBlocks)
 	r := newTestMonitor(t)

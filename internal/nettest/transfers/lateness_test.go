@@ -49,6 +49,8 @@ func (c *chain) drive(d time.Duration, with conditions, rng *rand.Rand) {
 }
 
 func TestOnlyTheGeneratorMakesTransfersLate(t *testing.T) {
+	suitetest.Long(t)
+
 	const (
 		rate, seconds = 100, 20
 		ms            = time.Millisecond

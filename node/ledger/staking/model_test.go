@@ -8,6 +8,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/types"
 )
@@ -287,6 +288,8 @@ func TestAgainstExactFractions(t *testing.T) {
 
 // The invariants of chain.next hold for tiny and huge amounts, wiped pools, and validators that come and go.
 func TestInvariantsAtTheExtremes(t *testing.T) {
+	suitetest.Long(t)
+
 	amounts := rapid.SampledFrom([]uint64{1, 2, 3, 100, 1e7, 1e13, 1 << 51})
 
 	rapid.Check(t, func(t *rapid.T) {

@@ -9,10 +9,13 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/posnet/posnet/internal/basics/clock"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/types"
 )
 
 func TestGossipIsCombinedOnlyUnderLoad(t *testing.T) {
+	suitetest.Long(t)
+
 	const records = 1000
 
 	for name, c := range map[string]struct {

@@ -5,13 +5,15 @@ import (
 
 	"pgregory.net/rapid"
 
-	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/types"
 )
 
 // A flipped bit anywhere in the blocks or certificates is detected at its height.
 func TestBitFlips(t *testing.T) {
+	suitetest.Long(t)
+
 	made := testchain.FeatureChain()
 	rapid.Check(t, func(rt *rapid.T) {
 		i := rapid.IntRange(0, len(made.Blocks)-1).Draw(rt, "block")

@@ -93,20 +93,29 @@ func TestRightServersMeetAll(t *testing.T) {
 		"waits five seconds": {func() *model { return &model{timeout: 5 * time.Second} }, time.Minute},
 		"refuses at first":   {func() *model { return &model{isWarming: true} }, time.Minute},
 	} {
-		for seed := range suitetest.ByTier[uint64](t, 1, Servers) {
-			m := tt.newModel()
-			o, elapsed := checkModel(t, m, func(o *Options, _ context.CancelFunc) { o.Seed = seed })
-			if summarize(o) != "+++++++" || elapsed > tt.limit {
-				t.Errorf("%s, seed %d: after %v, got %+v", name, seed, elapsed, o)
+		t.Run(name, func(t *testing.T) {
+			if name != "prompt" {
+				suitetest.Long(t)
 			}
-			if m.starts != [Servers]int{5, 5, 5} {
-				t.Errorf("%s, seed %d: the servers have started %v times", name, seed, m.starts)
+
+			for seed := range suitetest.ByTier[uint64](t, 1, Servers) {
+				m := tt.newModel()
+				o, elapsed := checkModel(t, m, func(o *Options, _ context.CancelFunc) { o.Seed = seed })
+				if summarize(o) != "+++++++" || elapsed > tt.limit {
+					t.Errorf("seed %d: after %v, got %+v", seed, elapsed, o)
+				}
+				if m.starts != [Servers]int{5, 5, 5} {
+					t.Errorf("seed %d: the servers have started %v times", seed, m.starts)
+				}
 			}
-		}
+		})
 	}
 }
 
 func TestOneMistakeFailsOneRequirement(t *testing.T) {
+	// One for each requirement, and one that leaves all undecided. The others are long tests.
+	quick := []defect{neverListens, noGossip, lateBuilder, repeats, crashes, noCatchUp, noReconnect, keepsData}
+
 	for defect, tt := range map[defect]struct{ signs, quoted string }{
 		neverListens: {"-bbbbbb", "server 1"},
 		refuses:      {"+-bbbbb", "503"},
@@ -138,23 +147,30 @@ func TestOneMistakeFailsOneRequirement(t *testing.T) {
 		sharesData:   {"???????", ""},
 		keepsData:    {"???????", ""},
 	} {
-		o, elapsed := checkDefect(t, defect)
-		if got := summarize(o); got != tt.signs || elapsed > 5*time.Minute {
-			t.Errorf("%s: after %v, got %s, want %s: %+v", defect, elapsed, got, tt.signs, o)
-			continue
-		}
-
-		if i := strings.Index(tt.signs, "-"); i >= 0 {
-			r := o.Requirements[i]
-			if !strings.Contains(r.Reason, tt.quoted) || r.Hint == "" || !slices.Equal(r.Servers[2].Output, []string{"output 2"}) {
-				t.Errorf("%s: got %+v, want a reason with %q", defect, r, tt.quoted)
+		t.Run(string(defect), func(t *testing.T) {
+			if !slices.Contains(quick, defect) {
+				suitetest.Long(t)
 			}
-		}
+
+			o, elapsed := checkDefect(t, defect)
+			if got := summarize(o); got != tt.signs || elapsed > 5*time.Minute {
+				t.Fatalf("after %v, got %s, want %s: %+v", elapsed, got, tt.signs, o)
+			}
+
+			if i := strings.Index(tt.signs, "-"); i >= 0 {
+				r := o.Requirements[i]
+				if !strings.Contains(r.Reason, tt.quoted) || r.Hint == "" || !slices.Equal(r.Servers[2].Output, []string{"output 2"}) {
+					t.Errorf("got %+v, want a reason with %q", r, tt.quoted)
+				}
+			}
+		})
 	}
 }
 
 // A race decides when a late record arrives, and must not decide the mark.
 func TestDuplicateCostsOnceWheneverItAppears(t *testing.T) {
+	suitetest.Long(t)
+
 	for id := 1; ; id += suitetest.ByTier(t, 16, 4) {
 		m := &model{defect: stale, staleFrom: id}
 		o, _ := checkModel(t, m, nil)
@@ -172,6 +188,8 @@ func TestDuplicateCostsOnceWheneverItAppears(t *testing.T) {
 }
 
 func TestNewsForClientsGetsANote(t *testing.T) {
+	suitetest.Long(t)
+
 	for defect, notes := range map[defect]int{"": 0, tellsClients: 1} {
 		o, _ := checkDefect(t, defect)
 
@@ -182,6 +200,8 @@ func TestNewsForClientsGetsANote(t *testing.T) {
 }
 
 func TestBuildersThatPollMakeRivalBlocks(t *testing.T) {
+	suitetest.Long(t)
+
 	o, _ := checkModel(t, &model{defect: losesRecords, buildInterval: builderInterval}, nil)
 
 	if got := summarize(o); !strings.HasPrefix(got, "+++-") {
@@ -190,6 +210,8 @@ func TestBuildersThatPollMakeRivalBlocks(t *testing.T) {
 }
 
 func TestReportBeginsBeforeTheFirstDifference(t *testing.T) {
+	suitetest.Long(t)
+
 	o, _ := checkDefect(t, neverAdopts)
 
 	failed := o.Requirements[3]
@@ -208,6 +230,8 @@ func TestReportBeginsBeforeTheFirstDifference(t *testing.T) {
 }
 
 func TestReportShowsTheOffendingRecords(t *testing.T) {
+	suitetest.Long(t)
+
 	for defect, count := range map[defect]int{overdraws: 2, repeats: 1, ownHashes: 1, neverCleans: 1, ignoresTime: 1, keepsRefused: 1} {
 		o, _ := checkDefect(t, defect)
 
@@ -227,6 +251,8 @@ func TestReportShowsTheOffendingRecords(t *testing.T) {
 
 // All of these lose a record, and each needs another remedy.
 func TestLossesHaveTheirOwnHints(t *testing.T) {
+	suitetest.Long(t)
+
 	defectsByHint := map[string][]defect{}
 	for _, d := range []defect{losesRecords, ignoresTime, eager, emptiesPools, impatient} {
 		o, _ := checkDefect(t, d)
@@ -253,6 +279,8 @@ func TestCheckByURL(t *testing.T) {
 }
 
 func TestInterruptionBlamesNoServer(t *testing.T) {
+	suitetest.Long(t)
+
 	for after := time.Second / 2; ; after += suitetest.ByTier(t, 4*time.Second, time.Second) {
 		o, _ := checkModel(t, &model{}, func(_ *Options, cancel context.CancelFunc) { time.AfterFunc(after, cancel) })
 

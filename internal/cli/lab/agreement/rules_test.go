@@ -8,6 +8,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 // breach is a way to break a rule, with the step that must be the first to find it.
@@ -86,9 +88,13 @@ func TestEachRuleHasAStepThatBreaksIt(t *testing.T) {
 		for _, b := range breaches {
 			used = append(used, b.step)
 
-			if got := firstFinding(t, b.defect); got != b.step {
-				t.Errorf("rule %s: the step %q finds that %s, want %q", rule, got, b.defect, b.step)
-			}
+			t.Run(rule+": "+string(b.defect), func(t *testing.T) {
+				suitetest.Long(t)
+
+				if got := firstFinding(t, b.defect); got != b.step {
+					t.Errorf("the step %q finds it, want %q", got, b.step)
+				}
+			})
 		}
 	}
 

@@ -108,6 +108,8 @@ func (v variant) test(t *testing.T, span, interval time.Duration, seed uint64) {
 }
 
 func TestDuration(t *testing.T) {
+	suitetest.Long(t)
+
 	limits := map[time.Duration]time.Duration{0: time.Minute, recommendedSpan: time.Minute, 3 * time.Minute: 10 * time.Minute}
 
 	for span, limit := range limits {
@@ -140,6 +142,8 @@ func TestSpansThatAreAFifthOff(t *testing.T) {
 }
 
 func TestCheckCanBeRepeated(t *testing.T) {
+	suitetest.Long(t)
+
 	for _, span := range []time.Duration{0, recommendedSpan} {
 		synctest.Test(t, func(t *testing.T) {
 			s := newStudent(span)
