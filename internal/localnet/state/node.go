@@ -10,7 +10,6 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/posnet/posnet/internal/basics/atomicfile"
-	"github.com/posnet/posnet/node"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/types"
 )
@@ -107,9 +106,13 @@ func (d *NetworkDir) Prunes(name string) bool {
 // NodeDir returns the directory of a validator.
 func (d *NetworkDir) NodeDir(name string) string { return filepath.Join(d.path, name) }
 
+// Files are the paths of a node's files. They convert to node.Files, whose import would link a whole node into each user
+// of this package.
+type Files struct{ Genesis, Config, Keys string }
+
 // NodeFiles returns the files of a node, given the directory of its validator.
-func NodeFiles(dir string) node.Files {
-	return node.Files{
+func NodeFiles(dir string) Files {
+	return Files{
 		Genesis: filepath.Join(filepath.Dir(dir), genesisFile),
 		Config:  filepath.Join(dir, configFile),
 		Keys:    filepath.Join(dir, keysFile),

@@ -110,7 +110,7 @@ type nodeHost struct {
 // runNode returns when ctx ends, after a request to park, or with an error and its exit code.
 func (h *nodeHost) runNode(ctx context.Context) (exitCode int, err error) {
 	options := node.ProcessOptions{Version: h.version, Log: h.stderr, IsDisposable: h.isDisposable}
-	n, err := node.StartFromFiles(ctx, state.NodeFiles(h.dir), options)
+	n, err := node.StartFromFiles(ctx, node.Files(state.NodeFiles(h.dir)), options)
 	h.hasNode.Store(true)
 
 	if oserror.IsAddressInUse(err) {
