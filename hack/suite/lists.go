@@ -29,7 +29,7 @@ func checkLists(t tiers) error {
 	for _, s := range searches {
 		stale = append(stale, findUnmatched(s.patterns, tested)...)
 	}
-	stale = append(stale, findUnmatched(slices.Concat(startOrder, racePackages, mergeSimulators), tested)...)
+	stale = append(stale, findUnmatched(slices.Concat(startOrder, racePackages, mergeSlowPackages), tested)...)
 	stale = append(stale, findMissingPaths(namedPaths())...)
 	stale = append(stale, findMissingTests(mergeSamples)...)
 	stale = append(stale, findMissingTests(mergeOmitted)...)

@@ -15,7 +15,7 @@ func TestStaleEntryOfEachListIsAnError(t *testing.T) {
 	for name, list := range map[string]*[]string{
 		"startOrder": &startOrder, "racePackages": &racePackages, "nestedModules": &nestedModules,
 		"taggedJobs": &taggedJobs[0].packages, "secondTierParts": &secondTierParts[0].patterns, "mergePart": &mergePart.patterns,
-		"mergeSimulators": &mergeSimulators, "mutatedPackages": &mutatedPackages, "safetyRules": &safetyRules,
+		"mergeSlowPackages": &mergeSlowPackages, "mutatedPackages": &mutatedPackages, "safetyRules": &safetyRules,
 		"searches": &searches[0].patterns,
 	} {
 		original := *list

@@ -10,6 +10,7 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/posnet/posnet/internal/testkits/helptest"
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 var (
@@ -133,6 +134,8 @@ func TestEveryCommandLineInTheHelpHasARow(t *testing.T) {
 }
 
 func TestHelpNamesOnlyWhatExists(t *testing.T) {
+	suitetest.Long(t)
+
 	forEachCommand(func(cmd *cobra.Command) {
 		help := helpText(cmd)
 		checkFlagsExist(t, cmd, cmd, commandInHelp.ReplaceAllString(help, ""))

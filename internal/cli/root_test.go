@@ -7,6 +7,8 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 )
 
 type fullDisk struct{}
@@ -14,6 +16,8 @@ type fullDisk struct{}
 func (fullDisk) Write([]byte) (int, error) { return 0, syscall.ENOSPC }
 
 func TestFailedOutput(t *testing.T) {
+	suitetest.Long(t)
+
 	useOwnKeyStore(t)
 	n := startNetwork(t, "pool.size >= 1 || idle >= duration('100ms')")
 	t.Setenv("POSNET_URL", n.Nodes[0].Addresses().API)

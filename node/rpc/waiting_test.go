@@ -61,6 +61,8 @@ func liveHeap() int {
 
 // The requests that wait for a list slot share a little memory, and each gets its whole response in the end.
 func TestWaitingRequestsHoldLittleMemory(t *testing.T) {
+	suitetest.Long(t)
+
 	f := newFakeBackend()
 	record := transferWithData(4096)
 	for _, count := range []int{20, 100} { // a short list with a large response, and a long one

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
@@ -94,6 +95,8 @@ func largestSet(t *testing.T) *types.ValidatorSet {
 
 // TestMemoryLimit measures the heap with 100 validators, whose set changes with each block.
 func TestMemoryLimit(t *testing.T) {
+	suitetest.Long(t)
+
 	const limit = 4 << 20
 
 	for name, tt := range map[string]struct {

@@ -261,6 +261,8 @@ func (m *model) applyRecord(t *rapid.T, c *chain) (samePools bool) {
 
 // In version 3, the model takes from the chain in which block an epoch ends. The simulation checks that.
 func TestAgainstExactFractions(t *testing.T) {
+	suitetest.Long(t)
+
 	rapid.Check(t, func(t *rapid.T) {
 		c, m := newModel(t)
 

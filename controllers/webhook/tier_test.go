@@ -1,0 +1,3 @@
+package webhook_test
+
+import _ "github.com/posnet/posnet/internal/testkits/secondtier"

@@ -1,0 +1,3 @@
+package draws_test
+
+import _ "github.com/posnet/posnet/internal/testkits/secondtier"
