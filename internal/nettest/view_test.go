@@ -66,3 +66,15 @@ func TestViewPrefersThePoolsAtTheHeightOfTheAccounts(t *testing.T) {
 		t.Errorf("the view has the pools %+v", v.Staking)
 	}
 }
+
+// The last block of a jail term can be older than the end of a catch-up.
+func TestViewTimeLimitsCountFromTheLatestRestart(t *testing.T) {
+	f := viewOf("")
+	for _, ago := range []time.Duration{time.Minute, time.Second, time.Hour} {
+		f.restartTimeLimits(f.Time.Add(-ago))
+	}
+
+	if waited := f.waitedSince(time.Time{}); waited != time.Second {
+		t.Errorf("the test has waited for %v", waited)
+	}
+}

@@ -27,7 +27,11 @@ func TestResultsAreLimited(t *testing.T) {
 	if got := countResults(); got != 0 || warnings.Len() > 0 {
 		t.Errorf("without --output, %d results are kept, with the warnings %q", got, &warnings)
 	}
-	if got := countResults("-o", "json"); got != maxReportedSeeds || !strings.Contains(warnings.String(), "--seed 10007") {
-		t.Errorf("%d results are kept, with the warnings %q", got, &warnings)
+
+	for _, flag := range []string{"--output=json", "--csv=rows.csv"} {
+		warnings.Reset()
+		if got := countResults(flag); got != maxReportedSeeds || !strings.Contains(warnings.String(), "--seed 10007") {
+			t.Errorf("with %s, %d results are kept, with the warnings %q", flag, got, &warnings)
+		}
 	}
 }
