@@ -2,9 +2,11 @@ package localnet
 
 import (
 	"testing"
+	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/control/mining"
 	"github.com/posnet/posnet/internal/localnet/admin"
 	"github.com/posnet/posnet/internal/localnet/supervisor"
 	"github.com/posnet/posnet/internal/manifest/topology"
@@ -56,6 +58,28 @@ func TestPendingRecordIsKeptOrReported(t *testing.T) {
 			}
 		})
 	}
+}
+
+// The mint is in a block, but stays in the pool of b.
+func TestPoolOfCutOffNodeDoesNotCount(t *testing.T) {
+	t.Parallel()
+	ctx := t.Context()
+
+	m := testManifest(t, "[{name: a, stake: 9}, {name: b, stake: 1}]", "")
+	m.Spec.Builder.When = "manual"
+	f := startTestNetwork(t, m)
+	f.addPendingRecord()
+
+	commands := startCommands(t, f.Supervisor)
+	_, err := commands.Faults.Add(ctx, "disconnect b", time.Minute)
+	f.mustDo(err)
+	f.mustDo(commands.Mine(ctx, 1, func(mining.Progress) {}))
+
+	nodes := f.State().Nodes
+	if all, alone := supervisor.CountPending(nodes), supervisor.CountPending(nodes[1:]); all != 0 || alone != 1 {
+		t.Errorf("%d records wait in the network, and %d at b; want 0 and 1", all, alone)
+	}
+	f.mustDo(commands.Advance(ctx, 24*time.Hour, 1, func(mining.Progress) {}))
 }
 
 // addPendingRecord returns when all nodes have it.

@@ -31,7 +31,8 @@ func (r *run) advanceTime(ctx context.Context, seen observation) (err error) {
 		return nil
 	}
 
-	for _, n := range seen.responding() {
+	// A mint that waits only at a node without new blocks may expire, which its client reports. Mining could not give it a block.
+	for _, n := range seen.following() {
 		if err := r.Advance.checkPool(ctx, n, r.network.Authority.Public()); err != nil {
 			return err
 		}

@@ -84,3 +84,34 @@ func TestAdvanceExpiresNoWaitingRecord(t *testing.T) {
 		})
 	}
 }
+
+// In each case, only b has a mint that would expire.
+func TestOnlyNodesThatGetBlocksHoldUpAnAdvance(t *testing.T) {
+	mint := client.Mint(client.AccountOf("shop"), 1)
+	mint.Time = oldTime
+	mint.Finalize()
+
+	for name, c := range map[string]struct {
+		change func(b *message.Status)
+		stores int
+	}{
+		"it is cut off":           {func(b *message.Status) { b.Halt = &message.Halt{Reason: message.HaltCutOff} }, 1},
+		"it stores no blocks":     {func(b *message.Status) { b.VolumeFull = true }, 1},
+		"it is stranded":          {func(b *message.Status) { b.Archive = &message.ArchiveStatus{MissingTo: 1} }, 1},
+		"it only rejects records": {func(b *message.Status) { b.Warning = "the node rejects records" }, 0},
+		"it lags":                 {func(b *message.Status) { b.Height-- }, 0},
+	} {
+		withNetwork(t, []uint64{5, 5}, func(t *testing.T, n *fakeNetwork) {
+			for _, node := range n.nodes {
+				node.status.Time, node.status.HeadTime = message.Timestamp(oldTime), message.Timestamp(oldTime.Add(24*time.Hour))
+			}
+			n.nodes[1].setPool(mint)
+			n.nodes[1].status.PoolUnsigned = 1
+			c.change(&n.nodes[1].status)
+
+			if stores, err := n.advanceBy(t, 24*time.Hour); stores != c.stores || (err == nil) != (c.stores == 1) {
+				t.Errorf("%s: %d stores: %v", name, stores, err)
+			}
+		})
+	}
+}

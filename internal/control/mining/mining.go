@@ -10,7 +10,6 @@ import (
 	"sync"
 	"time"
 
-	"github.com/posnet/posnet/node/health/liveness"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -315,10 +314,9 @@ func (r *run) checkHalt(halt error) error {
 func (r *run) checkLagging(seen observation) (isDone bool, err error) {
 	waited := time.Since(r.advancedAt)
 
-	for _, n := range seen.responding() {
+	for _, n := range seen.following() {
 		switch {
-		case n.status.Height >= r.progress.Target, n.isCutOff(), n.status.Halt != nil && waited >= haltTimeout:
-		case liveness.StaysBehind(n.status):
+		case n.status.Height >= r.progress.Target, n.status.Halt != nil && waited >= haltTimeout:
 		case waited >= stallTimeout:
 			return false, fmt.Errorf("%s has been at height %d for %v: see its logs", n.Name, n.status.Height, stallTimeout)
 		default:

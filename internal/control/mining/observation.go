@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/posnet/posnet/node/health/liveness"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -19,6 +20,11 @@ type observedNode struct {
 
 func (o observation) responding() observation {
 	return slices.DeleteFunc(slices.Clone(o), func(n observedNode) bool { return n.status == nil })
+}
+
+// following returns the responding nodes that get new blocks. Only their pools show which records still wait.
+func (o observation) following() observation {
+	return slices.DeleteFunc(o.responding(), func(n observedNode) bool { return liveness.GetsNoBlocks(n.status) })
 }
 
 func (o observation) height() (height uint64) {
@@ -77,12 +83,7 @@ func (n observedNode) isImpaired() bool {
 }
 
 // isCutOff reports whether a fault keeps the blocks from a node.
-func (n observedNode) isCutOff() bool {
-	if n.status == nil || n.status.Halt == nil {
-		return false
-	}
-	return n.status.Halt.Reason == message.HaltCutOff || n.droppedLinks() > 0
-}
+func (n observedNode) isCutOff() bool { return n.status != nil && liveness.IsCutOff(n.status) }
 
 // isSilenced reports whether a fault keeps the votes of a node from all its peers.
 func (n observedNode) isSilenced(peers int) bool {

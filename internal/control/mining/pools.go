@@ -34,7 +34,7 @@ type pooledRecord struct {
 // Errors are ignored. A node that fails here would not propose either, and a node rightly rejects a record if it has
 // another one with the same nonce.
 func sharePools(ctx context.Context, seen observation) {
-	nodes := slices.DeleteFunc(seen.responding(), observedNode.isCutOff)
+	nodes := seen.following()
 	if len(nodes) < 2 {
 		return
 	}

@@ -77,6 +77,11 @@ func TestRecordsDoNotBypassFaults(t *testing.T) {
 		"b has disconnected a":    {b: status{Faults: linkFaults(disconnected("a"))}},
 		"the sender is cut off":   {a: status{Halt: cutOff}},
 		"the receiver is cut off": {b: status{Halt: cutOff}},
+
+		"the sender stores no blocks":     {a: status{VolumeFull: true}},
+		"the receiver stores no blocks":   {b: status{VolumeFull: true}},
+		"the sender is stranded":          {a: status{Archive: &message.ArchiveStatus{MissingTo: 1}}},
+		"the sender only rejects records": {a: status{Warning: "the node rejects records"}, isShared: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withNetwork(t, []uint64{0, 0}, func(t *testing.T, n *fakeNetwork) {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/node/health/liveness"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -45,12 +46,9 @@ func Statuses(ctx context.Context, urls []string) []*message.Status {
 	return slices.DeleteFunc(statuses, func(s *message.Status) bool { return s == nil })
 }
 
-// CountPending returns the number of records in the largest pool of the nodes that respond.
-func CountPending(ctx context.Context, urls []string) (records int) {
-	for _, s := range Statuses(ctx, urls) {
-		records = max(records, s.PoolSize+s.PoolQueued)
-	}
-	return records
+// CountPending returns the number of records that wait for a block, according to the nodes that respond.
+func CountPending(ctx context.Context, urls []string) int {
+	return liveness.PendingRecords(Statuses(ctx, urls))
 }
 
 // DescribeDropped returns the warning that an action, such as "hibernation", empties the pools. A last block can still
