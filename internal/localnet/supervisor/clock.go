@@ -10,7 +10,7 @@ import (
 )
 
 // planClock returns an error if the network cannot have the time of its chain. A new chain from a snapshot of the future
-// continues from the time of that snapshot, because its time would otherwise stand still until then.
+// continues from the time of its genesis, because its time would otherwise stand still until then.
 func (p *planner) planClock(dir *state.NetworkDir, in topology.Input) error {
 	if in.Existing != nil {
 		ahead, err := clockfile.Read(dir.Path())
@@ -20,14 +20,16 @@ func (p *planner) planClock(dir *state.NetworkDir, in topology.Input) error {
 		return p.checkTimeAhead(ahead)
 	}
 
-	ahead := topology.SnapshotLead(in)
-	if err := p.checkTimeAhead(ahead); err != nil {
-		if ahead > topology.ToleratedLead {
+	lead := topology.SnapshotLead(in)
+	if err := p.checkTimeAhead(lead); err != nil {
+		if lead > topology.ToleratedLead {
 			return err
 		}
-		ahead = 0 // the nodes keep the host's time, as in a cluster
+		return dir.SetTimeAhead(0) // the nodes keep the host's time, as in a cluster
 	}
-	return dir.SetTimeAhead(ahead)
+
+	// The genesis is some seconds after its snapshot, which may be at the limit already.
+	return dir.SetTimeAhead(min(topology.GenesisLead(in), clockfile.MaxAhead))
 }
 
 func (p *planner) checkTimeAhead(ahead time.Duration) error {

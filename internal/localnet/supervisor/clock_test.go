@@ -9,6 +9,7 @@ import (
 	"github.com/posnet/posnet/internal/localnet/supervisor"
 	"github.com/posnet/posnet/node/config/clockfile"
 	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -28,12 +29,21 @@ func TestChainContinuesFromTheTimeOfItsSnapshot(t *testing.T) {
 		start := time.Now()
 		s.must(s.Reset(chainFrom(ahead)))
 
+		var want time.Duration
+		if ahead > 0 {
+			want = ahead + ledger.UnsignedMaxLead
+		}
+
 		got, err := clockfile.Read(s.Dir.Path())
-		if err != nil || got > max(0, ahead) || got < ahead-time.Since(start) {
+		if err != nil || got > want+2*time.Microsecond || got < want-time.Since(start) || (got > 0) != (ahead > 0) {
 			t.Errorf("a snapshot that is %v ahead gives the offset %v: %v", ahead, got, err)
 		}
 	}
 
+	s.must(s.Reset(chainFrom(clockfile.MaxAhead)))
+	if _, err := clockfile.Read(s.Dir.Path()); err != nil {
+		t.Errorf("a snapshot at the limit: %v", err)
+	}
 	if err := s.Reset(chainFrom(clockfile.MaxAhead + time.Hour)); err == nil {
 		t.Error("a snapshot beyond the limit is accepted")
 	}

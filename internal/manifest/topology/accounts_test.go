@@ -10,6 +10,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -136,27 +137,16 @@ func TestVersion0Continues(t *testing.T) {
 	}
 }
 
-// Unsigned records of the original network are older than the genesis of the copy, even if the clock
-// is behind.
-func TestGenesisTimeOfCopy(t *testing.T) {
-	in := input(spec(func(*v1alpha1.PosNetworkSpec) {}))
-	in.Snapshot = &genesis.Snapshot{Origin: genesis.Origin{Name: "original", Time: in.Time.Add(time.Minute)}}
-	topo, err := topology.New(in)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if got := topo.Genesis.Time; got != in.Snapshot.Time {
-		t.Errorf("the genesis has the time %s, want %s", got, in.Snapshot.Time)
-	}
-}
-
 // A clock and the snapshot of an earlier release have nanoseconds.
 func TestTimesOfNewGenesisAreRoundedUp(t *testing.T) {
 	in := input(spec(func(*v1alpha1.PosNetworkSpec) {}))
 	whole := in.Time.RoundUp()
 	in.Time = whole + 1
 
-	for _, saved := range []types.Time{whole.Add(-time.Minute), whole.Add(time.Minute)} {
+	for saved, start := range map[types.Time]types.Time{
+		whole.Add(-time.Minute): whole,
+		whole.Add(time.Minute):  whole.Add(time.Minute + ledger.UnsignedMaxLead + time.Microsecond),
+	} {
 		in.Snapshot = &genesis.Snapshot{Origin: genesis.Origin{Name: "original", Time: saved + 1}}
 		topo, err := topology.New(in)
 		if err != nil {
@@ -164,7 +154,7 @@ func TestTimesOfNewGenesisAreRoundedUp(t *testing.T) {
 		}
 
 		g := topo.Genesis
-		if g.Origin.Time != saved.Add(time.Microsecond) || g.Time != max(whole, saved).Add(time.Microsecond) {
+		if g.Origin.Time != saved.Add(time.Microsecond) || g.Time != start.Add(time.Microsecond) {
 			t.Errorf("at %s, a snapshot of %s gives a genesis of %s with an origin of %s", in.Time, saved+1, g.Time, g.Origin.Time)
 		}
 	}
