@@ -62,8 +62,8 @@ unsigned records wait that would expire. See "posnet manual test-your-app".`, me
 		ValidArgsFunction: cobra.NoFileCompletions,
 	}
 	s.AddFlags(cmd)
-	var advance time.Duration
-	cmd.Flags().DurationVar(&advance, "advance", 0, "on a laptop, first move the chain's time forward, such as by 336h for 14 days")
+	var advance durationOrDays
+	cmd.Flags().Var(&advance, "advance", "on a laptop, first move the chain's time forward, such as by 90m or 14d")
 	var format output.Format[result]
 	format.AddFlag(cmd)
 
@@ -73,7 +73,7 @@ unsigned records wait that would expire. See "posnet manual test-your-app".`, me
 			return err
 		}
 
-		miner, err := selectMiner(cmd, s, advance)
+		miner, err := selectMiner(cmd, s, time.Duration(advance))
 		if err != nil {
 			return err
 		}
