@@ -120,6 +120,11 @@ var situations = []struct {
 	{name: "times: those of signed records are scattered", run: signedTimesAreScattered},
 	{name: "times: equal payments of several programs", run: equalPaymentsOfPrograms},
 
+	{name: "expiry: lost mint", run: expiredMint},
+	{name: "expiry: pruned blocks", run: expiredMintAfterPruning},
+	{name: "expiry: backfill", run: expiredMintDuringBackfill},
+	{name: "expiry: another node has the blocks", run: expiredMintWithOtherNode, except: differences{command: "--url names one node"}},
+
 	{name: "clock behind", run: wrongClock{shift: 8 * time.Hour}.run},
 	{name: "clock ahead", run: wrongClock{shift: -8 * time.Hour}.run},
 	{name: "refused time", run: refusedTime},

@@ -2,10 +2,12 @@ import json
 import pickle
 import time
 from concurrent.futures import ThreadPoolExecutor
+from datetime import timedelta
 
 import pytest
 
 from posnet import Client, DroppedError, Key, RejectedError, UnknownOutcomeError
+from proxy import Proxy
 
 
 @pytest.mark.parametrize(("data", "want"), [("", b""), ("茶", "茶".encode()), (b"\0\xff", b"\0\xff")])
@@ -111,6 +113,25 @@ def test_a_dropped_record_is_canceled(client, payer):
     assert client.history(payer)[0].type == "reading"
     with pytest.raises(DroppedError):
         client.resolve(stored[0])
+
+
+def test_a_lost_mint_expires(solo, shop):
+    included = solo.client.mint(shop, 1, wait=False)
+    solo.mine()
+    lost = solo.client.mint(shop, 20, wait=False)
+    solo.stop("alice")
+    solo.start("alice")
+    solo.advance(timedelta(hours=3))
+
+    with pytest.raises(DroppedError) as caught:
+        solo.client.resolve(lost)
+    assert caught.value.reason == "Expired"
+
+    # A block can include a record between a lookup and the status that shows its expiry.
+    known, unknown = solo.client.resolve(included).id.encode(), b"01" * 32
+    with Proxy(solo.urls[0]) as proxy:
+        proxy.once("record", lambda request: proxy.forward(request.replace(known, unknown)))
+        assert Client(proxy.address).resolve(included).amount == 1
 
 
 def test_resolve_after_a_crash(client, payer, shop):

@@ -7,6 +7,7 @@ from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
 
 from ._accounts import Key
+from ._clock import parse_record_time
 from ._results import JSON
 
 
@@ -69,8 +70,4 @@ def encode_account(account: str) -> bytes:
 
 
 def encode_time(text: str) -> bytes:
-    if not isinstance(text, str):
-        raise TypeError(f"t is {text!r}: it must be a string, because a float loses signed digits")
-
-    seconds, _, fraction = text.partition(".")
-    return struct.pack(">Q", int(seconds + fraction.ljust(9, "0")))
+    return struct.pack(">Q", parse_record_time(text))

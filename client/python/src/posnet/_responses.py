@@ -68,6 +68,7 @@ def _any_result(value: Any) -> bool:
 
 
 _hash = _parsed_by(re.compile("[0-9a-f]{64}").fullmatch)
+_timestamp = _parsed_by(parse_timestamp)
 _data = _optional(_parsed_by(bytes.fromhex))
 
 _committed = _object(id=_text, height=_height, index=_count, time=_optional(_text), record=_object(data=_data))
@@ -111,7 +112,8 @@ _RESULTS = {
         onlineStake=_count,
         totalStake=_count,
         params=_object(),
-        time=_optional(_parsed_by(parse_timestamp)),
+        headTime=_optional(lambda value: value is None or _timestamp(value)),  # null at height 0
+        time=_optional(_timestamp),
         recordTime=_optional(_parsed_by(re.compile(r"[0-9]{1,10}(\.[0-9]{1,9})?").fullmatch)),
         reverts=_optional(_count),
         halt=_optional(_object()),

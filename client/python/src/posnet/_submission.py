@@ -9,7 +9,7 @@ from typing import TypeVar
 
 from ._accounts import Key
 from ._arguments import check_callback
-from ._clock import monotonic, signed_time, unsigned_time
+from ._clock import has_expired, monotonic, signed_time, unsigned_time
 from ._connections import outside_call
 from ._errors import DroppedError, NotFoundError, NotYetError, PosnetError, RejectedError, UnknownOutcomeError
 from ._funds import check_funds
@@ -219,13 +219,36 @@ class Submission:
     def _recover(self, found: JSON) -> None:
         # To send a record from before a revert would repeat a part of the discarded history. The node can have
         # restarted since the beginning of this step.
-        self._origin.status()
+        status = self._origin.status()
         self._node.check_history(self._pending.get("reverts", 0))
 
         if "nonce" in self._record:
             self._recover_signed(found)
+        elif has_expired(self._record, status):
+            self._settle_expired(status)
         else:
             self._resend(found)
+
+    def _settle_expired(self, status: JSON) -> None:
+        """Gives up an unsigned record that no block after the status can include, unless an earlier one may have it."""
+        # In this order: since the last lookup, a block or backfill can have brought the record. And the node can prune
+        # that block before it responds to this one.
+        if self._look_up()["state"] in ("pooled", "committed"):
+            return
+        latest = self._origin.status()
+        self._node.check_history(self._pending.get("reverts", 0))
+
+        first, oldest = self._pending["height"] + 1, max(status["oldest"], latest["oldest"])
+        if oldest <= first:
+            self._pending = {}
+            raise DroppedError("Expired", "the record has expired without a block: send a new one")
+
+        blocks = f"it may be in the blocks {first} to {oldest - 1}"
+        if self._node.prefer_block(first) or latest["oldest"] <= first:
+            return  # the next step looks it up in all of them
+        if latest.get("backfill", {}).get("active"):
+            raise NotYetError("Backfilling", f"{blocks}, which the node is still fetching")
+        raise RejectedError("Pruned", f"{blocks}, which the node has pruned: only a node that has kept them can tell")
 
     def _resend(self, found: JSON) -> None:
         """Sends the same bytes again, which count once. It raises DroppedError if this node does not want them."""
