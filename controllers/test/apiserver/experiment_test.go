@@ -217,12 +217,12 @@ func (r experimentEnv) awaitRefusal(spec, reason string) {
 func TestExperimentWithoutARight(t *testing.T) {
 	t.Parallel()
 
-	for _, missing := range []string{"delete postests", "create posnetworks", "list persistentvolumeclaims"} {
+	for _, missing := range []string{"delete postests", "create posnetworks", "list persistentvolumeclaims", "list services"} {
 		t.Run(missing, func(t *testing.T) {
 			r := newExperimentEnv(t)
 
 			var rules []rbacv1.PolicyRule
-			for _, resource := range []string{"postests", "posnetworks", "pods", "persistentvolumeclaims"} {
+			for _, resource := range []string{"postests", "posnetworks", "pods", "persistentvolumeclaims", "services"} {
 				verbs := slices.DeleteFunc([]string{"get", "list", "create", "delete"}, func(verb string) bool {
 					return verb+" "+resource == missing
 				})

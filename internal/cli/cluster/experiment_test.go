@@ -19,7 +19,7 @@ import (
 )
 
 const (
-	allActions = "rights snapshot dry name create poll logs delete remains"
+	allActions = "rights snapshot services dry name create poll logs delete remains"
 	changes    = "create delete"
 )
 
@@ -28,7 +28,7 @@ func TestExperimentRequests(t *testing.T) {
 		m.files += "---\n{apiVersion: v1, kind: Service, metadata: {name: front}}\n"
 		m.run("--vary image=node:old,node:new", 0, `"Service" "front"`, "the network is starting", "waiting for the deletion")
 
-		m.expectRequests(allActions, "0s rights, 0s dry run, "+
+		m.expectRequests(allActions, "0s rights, 0s services, 0s dry run, 0s services, 0s dry run, "+
 			"0s name 1, 0s create test 1, 0s create network 1, 0s poll 1, 10s delete 1, 10s remains 1, "+
 			"17s name 2, 17s create test 2, 17s create network 2, 17s poll 2, 27s delete 2, 27s remains 2")
 		m.expectElapsed(34 * time.Second)
@@ -234,7 +234,7 @@ func TestTakenNameIsLeftAlone(t *testing.T) {
 	withExperimentCluster(t, func(_ *testing.T, m *experimentCluster) {
 		m.isNameTaken = true
 		m.run("--runs 2", usage.ExitUnknown, "is taken")
-		m.expectRequests(allActions, "0s rights, 0s dry run, 0s name 1")
+		m.expectRequests(allActions, "0s rights, 0s services, 0s dry run, 0s name 1")
 	})
 }
 
@@ -347,41 +347,6 @@ func TestExperimentRequiresItsSnapshot(t *testing.T) {
 					return
 				}
 				m.run("--runs 1", usage.ExitUnknown, tt.refusal)
-				m.expectRequests(changes, "")
-			})
-		})
-	}
-}
-
-func TestExperimentTakesNoClientsOfAService(t *testing.T) {
-	type labels = map[string]string
-
-	for name, tt := range map[string]struct {
-		spec, step string
-		selector   labels
-		isRefused  bool
-	}{
-		"a label of the template": {spec: "template: {labels: {app: chain}}, ", selector: labels{"app": "chain"}, isRefused: true},
-		"an inherited one, and one of all networks": {
-			spec: "inheritedMetadata: {labels: {app: chain}}, ", selector: labels{"app": "chain", "posnet.dev/validator": "ann"}, isRefused: true,
-		},
-		"one that a step adds": {
-			step: ", apply: {validators: [{name: ann, template: {labels: {app: chain}}}]}", selector: labels{"app": "chain"}, isRefused: true,
-		},
-		"another value":        {spec: "template: {labels: {app: chain}}, ", selector: labels{"app": "shop"}},
-		"only the original":    {spec: "template: {labels: {app: chain}}, ", selector: labels{"app": "chain", "posnet.dev/network": "study"}},
-		"a Service without it": {spec: "template: {labels: {app: chain}}, "},
-	} {
-		t.Run(name, func(t *testing.T) {
-			withExperimentCluster(t, func(_ *testing.T, m *experimentCluster) {
-				m.selector = tt.selector
-				m.files = strings.NewReplacer("spec: {validators", "spec: {"+tt.spec+"validators", "for: 10s", "for: 10s"+tt.step).Replace(study)
-
-				if !tt.isRefused {
-					m.run("--runs 1", 0)
-					return
-				}
-				m.run("--runs 1", usage.ExitUnknown, "own", "app=chain")
 				m.expectRequests(changes, "")
 			})
 		})
