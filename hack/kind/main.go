@@ -82,7 +82,8 @@ func up(ctx context.Context, host *cluster.Host, c *cluster.Cluster) error {
 		return err
 	}
 	if err := c.Kubectl(ctx, nil, "wait", "posnet/quickstart", "--for=condition=Ready", "--timeout=3m"); err != nil {
-		return fmt.Errorf("the network is not ready: %w; see kubectl describe posnet quickstart, and kubectl logs -n %s deployment/posnet-operator", err, operatorNamespace)
+		return fmt.Errorf("the network is not ready: %w; see kubectl --context kind-posnet describe posnet quickstart, "+
+			"and kubectl --context kind-posnet logs -n %s deployment/posnet-operator", err, operatorNamespace)
 	}
 	fmt.Print(instructions)
 	return nil
