@@ -54,6 +54,9 @@ func recordedKubectl() {
 		forwardPort(local, port, filepath.Join(work, "break"))
 	}
 	content, err := os.ReadFile(filepath.Join(work, "kubectl", strings.Join(words, " ")))
+	if err != nil && slices.Equal(words, []string{"config", "view"}) {
+		content, err = []byte("{}"), nil // no context, unless the script has one
+	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, `E1221 05:12:54.658729   24027 memcache.go:265] "Unhandled Error" err="connection refused"`)
 		fmt.Fprintf(os.Stderr, "Error from server (NotFound): %q not found\n", words)

@@ -56,6 +56,11 @@ func (d *experimentDriver) newRun(c test.ClusterCase) (*temporaryRun, error) {
 	return &temporaryRun{cluster: &own, test: c.Test.Spec, network: c.Network.Spec, original: c.Network.Name}, nil
 }
 
+// ReplayFlags implements test.Cluster.
+func (d *experimentDriver) ReplayFlags(namespaces []string) []string {
+	return d.cluster.replayFlags(namespaces)
+}
+
 // Check implements test.Cluster. A full quota is no error, because a run waits for it.
 func (d *experimentDriver) Check(ctx context.Context, c test.ClusterCase) error {
 	ctx, cancel := context.WithTimeout(ctx, applyTimeout)

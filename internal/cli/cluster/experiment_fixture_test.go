@@ -41,6 +41,9 @@ spec: {network: study, steps: [{name: measure, for: 10s}]}
 	study = studyNetwork + "---\n" + studyTest
 
 	overQuota = "Error from server (Forbidden): exceeded quota: small"
+	// contendedQuota is the message of Kubernetes 1.34.
+	contendedQuota = `Error from server (Conflict): error when creating "STDIN": Operation cannot be fulfilled on resourcequotas "small": ` +
+		"the object has been modified; please apply your changes to the latest version and try again"
 )
 
 // The pods and the claims of a run outlast its deletion. So one run after the other begins each 17 seconds.
@@ -67,6 +70,7 @@ type experimentCluster struct {
 	selector       map[string]string // of the user's own Service
 
 	mu         sync.Mutex
+	config     switchedConfig
 	start      time.Time
 	interrupt  context.CancelFunc
 	runs       []*fakeRun // in the order of their first requests, after those of the dry runs
@@ -132,7 +136,14 @@ func (m *experimentCluster) output(cmd *exec.Cmd) ([]byte, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	args, namespace, _ := strings.Cut(strings.Join(cmd.Args[1:], " "), " --namespace=")
+	if cmd.Args[1] == "config" {
+		return m.config.view()
+	}
+	if err := checkSelection(cmd.Args); err != nil {
+		m.t.Error(err)
+	}
+
+	args, namespace, _ := strings.Cut(strings.Join(cmd.Args[1:], " "), " --context="+firstContext+" --namespace=")
 	if !slices.Contains(m.namespaces, namespace) {
 		m.namespaces = append(m.namespaces, namespace)
 	}

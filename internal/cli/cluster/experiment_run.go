@@ -171,7 +171,7 @@ func (r *temporaryRun) createObject(ctx context.Context, object any, flags []str
 	}
 
 	args := append([]string{"create", fieldManager, "--filename=-", "--output=jsonpath={.metadata.uid}"}, flags...)
-	uid, err := r.cluster.run(ctx, bytes.NewReader(text), args...)
+	uid, err := r.cluster.run(ctx, text, args...)
 	return apitypes.UID(uid), err
 }
 

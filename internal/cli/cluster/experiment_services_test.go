@@ -36,7 +36,6 @@ func TestExperimentTakesNoClientsOfAService(t *testing.T) {
 		"a validator":                {selector: "posnet.dev/validator=ann", isRefused: true},
 		"all pods of posnet":         {selector: "app.kubernetes.io/name=posnet", isRefused: true},
 		"the load":                   {test: load, selector: "app.kubernetes.io/component=load", isRefused: true},
-		"a validator of a step":      {step: ", apply: {validators: [{name: ben, stake: 1}]}", selector: "posnet.dev/validator=ben", isRefused: true},
 		"another validator":          {selector: "posnet.dev/validator=ben"},
 		"another value":              {spec: template, selector: "app=shop"},
 		"a test without a load":      {selector: "app.kubernetes.io/component=load"},
@@ -45,6 +44,9 @@ func TestExperimentTakesNoClientsOfAService(t *testing.T) {
 		"a Service with no selector": {spec: template},
 		"an inherited label, and one of all networks": {
 			spec: "inheritedMetadata: {labels: {app: chain}}, ", selector: "app=chain,posnet.dev/validator=ann", isRefused: true,
+		},
+		"a validator that a step adds": {
+			step: ", apply: {validators: [{name: ben, stake: 1}]}", selector: "posnet.dev/validator=ben", isRefused: true,
 		},
 		"a label that a step adds": {
 			step: ", apply: {validators: [{name: ann, template: {labels: {app: chain}}}]}", selector: "app=chain", isRefused: true,

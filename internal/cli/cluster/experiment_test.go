@@ -121,6 +121,35 @@ func TestRunWaitsForAQuota(t *testing.T) {
 	}
 }
 
+func TestConflictOnAQuotaIsRetried(t *testing.T) {
+	for refused, want := range map[string]string{
+		"dry run":        "2s create test 1, 2s create network 1, 12s delete 1",
+		"create test":    "0s create test 1, 2s create network 1, 12s delete 1",
+		"create network": "0s create test 1, 0s create network 1, 12s delete 1",
+	} {
+		withExperimentCluster(t, func(_ *testing.T, m *experimentCluster) {
+			m.refuseUntil(2*time.Second, refused, contendedQuota)
+			m.run("--runs 1", 0)
+			m.expectRequests(changes, want)
+		})
+	}
+}
+
+func TestLastingConflictEndsTheExperiment(t *testing.T) {
+	for message, want := range map[string]time.Duration{
+		contendedQuota: (maxQuotaConflicts - 1) * quotaConflictDelay,
+		strings.Replace(contendedQuota, "resourcequotas", networkResource, 1): 0,
+	} {
+		withExperimentCluster(t, func(_ *testing.T, m *experimentCluster) {
+			m.refuseUntil(forever, "create network", message)
+			m.run("--runs 2", usage.ExitUnknown, message)
+
+			m.expectElapsed(want)
+			m.expectAllDeleted()
+		})
+	}
+}
+
 func TestWaitForAQuotaEnds(t *testing.T) {
 	withExperimentCluster(t, func(_ *testing.T, m *experimentCluster) {
 		m.refuseUntil(forever, "create network", overQuota)
@@ -208,7 +237,7 @@ func TestFailedRunKeepsItsLogs(t *testing.T) {
 			if !strings.Contains(string(logs), "the last words of "+m.runs[0].name) {
 				t.Errorf("the logs are %q: %v", logs, err)
 			}
-			if want := "kubectl posnet test -f study.yaml --namespace=lab --runs 1"; rows[0].Replay != want {
+			if want := "kubectl posnet test -f study.yaml " + printedFlags("lab") + " --runs 1"; rows[0].Replay != want {
 				t.Errorf("the replay is %q, want %q", rows[0].Replay, want)
 			}
 			if rows[1].RunVerdict != v1alpha1.VerdictPassed || rows[1].Logs != "" {
@@ -241,6 +270,7 @@ func TestTakenNameIsLeftAlone(t *testing.T) {
 func TestRefusedRequestEndsTheExperiment(t *testing.T) {
 	for request, want := range map[string]string{
 		"rights":           "",
+		"services":         "",
 		"dry run":          "",
 		"name 1":           "",
 		"create test 1":    "0s create test 1, 0s delete 1",
@@ -289,12 +319,13 @@ func TestDeletionIsRepeated(t *testing.T) {
 func TestNamespaceOfAnExperiment(t *testing.T) {
 	const refused = "refused"
 
-	for _, tt := range []struct{ flag, network, test, want string }{
-		{},
-		{flag: "flag", want: "flag"},
+	for _, tt := range []struct{ flag, network, test, want, inReplay string }{
+		{want: firstNamespace, inReplay: firstNamespace},
+		{network: firstNamespace, want: firstNamespace, inReplay: firstNamespace},
+		{flag: "flag", want: "flag", inReplay: "flag"},
 		{network: "net", want: "net"},
 		{test: "test", want: "test"},
-		{flag: "same", network: "same", test: "same", want: "same"},
+		{flag: "same", network: "same", test: "same", want: "same", inReplay: "same"},
 		{flag: "flag", network: "net", want: refused},
 		{flag: "flag", test: "test", want: refused},
 		{network: "net", test: "test", want: refused},
@@ -308,12 +339,18 @@ func TestNamespaceOfAnExperiment(t *testing.T) {
 			}
 			m.files = in(tt.network, studyNetwork) + "---\n" + in(tt.test, studyTest)
 
-			code, want := 0, []string{tt.want}
+			m.verdicts = map[int]v1alpha1.Verdict{1: v1alpha1.VerdictFailed}
+
+			code, want := usage.ExitFailed, []string{tt.want}
 			if tt.want == refused {
 				code, want = usage.ExitUnknown, nil
 			}
-			if m.run("--runs 1 --namespace="+tt.flag, code); !slices.Equal(m.namespaces, want) {
+			out := m.run("--runs 1 --namespace="+tt.flag, code)
+			if !slices.Equal(m.namespaces, want) {
 				t.Errorf("%+v: the requests went to %q", tt, m.namespaces)
+			}
+			if replay := "test -f study.yaml " + printedFlags(tt.inReplay) + " --runs 1"; tt.want != refused && !strings.Contains(out, replay) {
+				t.Errorf("%+v: want %s in\n%s", tt, replay, out)
 			}
 		})
 	}

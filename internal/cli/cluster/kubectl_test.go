@@ -39,8 +39,10 @@ type memoryCluster struct {
 	failures       map[string]string // error messages, by the beginning of the command
 	events         map[int]func()    // by second
 
+	config switchedConfig
 	start  time.Time
 	writes []string // with their seconds, such as "1s delete pods net-dave-0"
+	strays []error  // of the requests that would have followed a switch of the context
 }
 
 func newMemoryCluster() *memoryCluster {
@@ -108,6 +110,13 @@ func (m *memoryCluster) loseHost(host string) {
 }
 
 func (m *memoryCluster) output(cmd *exec.Cmd) ([]byte, error) {
+	if cmd.Args[1] == "config" {
+		return m.config.view()
+	}
+	if err := checkSelection(cmd.Args); err != nil {
+		m.strays = append(m.strays, err)
+	}
+
 	for _, second := range slices.Sorted(maps.Keys(m.events)) {
 		if time.Since(m.start) >= time.Duration(second)*time.Second {
 			m.events[second]()
@@ -119,6 +128,7 @@ func (m *memoryCluster) output(cmd *exec.Cmd) ([]byte, error) {
 	}
 
 	usualFlags := []string{"--output=json", "--ignore-not-found", "--wait=false", "--type=merge", "--filename=-", fieldManager}
+	usualFlags = append(usualFlags, keptFlags...)
 	args := slices.DeleteFunc(slices.Clone(cmd.Args[1:]), func(arg string) bool { return slices.Contains(usualFlags, arg) })
 	for prefix, message := range m.failures {
 		if strings.HasPrefix(strings.Join(args, " "), prefix) {
@@ -200,13 +210,22 @@ func (m *memoryCluster) write(args []string) ([]byte, error) {
 func (m *memoryCluster) connect() *cluster {
 	c := newCluster("test")
 	c.outputOf = m.output
+	c.context, c.namespace = firstContext, firstNamespace // for a test without a command; the flags of newRoot clear them
+
 	return c
 }
 
 // inMemory runs a function in virtual time, with a memoryCluster instead of kubectl.
 func inMemory(t *testing.T, run func(*testing.T, *memoryCluster)) {
 	t.Setenv("PATH", "") // no mistake may reach the user's cluster
-	synctest.Test(t, func(t *testing.T) { run(t, newMemoryCluster()) })
+	synctest.Test(t, func(t *testing.T) {
+		m := newMemoryCluster()
+		run(t, m)
+
+		if err := errors.Join(m.strays...); err != nil {
+			t.Error(err)
+		}
+	})
 }
 
 // commandCase is one run of kubectl posnet.

@@ -35,6 +35,8 @@ type clusterTest struct {
 	test.ClusterFlags
 	cluster *cluster
 	timeout time.Duration // 0: it follows from the steps
+
+	replayFlags []string // select the cluster in the command that repeats the tests
 }
 
 func newClusterTest(c *cluster) *cobra.Command {
@@ -117,6 +119,8 @@ func (f *clusterTest) runTests(cmd *cobra.Command) ([]*testreport.Run, error) {
 	if err != nil {
 		return nil, err
 	}
+	f.replayFlags = f.cluster.flagsToRepeat(batches)
+
 	runs, postponed, err := f.applyBatches(ctx, batches)
 	if err != nil {
 		return runs, err
@@ -144,7 +148,7 @@ func (f *clusterTest) runExperiments(ctx context.Context, cmd *cobra.Command) ([
 	cmd.SetContext(ctx)
 	defer cmd.SetContext(untimed)
 
-	runs, err := f.RunExperiments(cmd, &experimentDriver{cluster: f.cluster, timeout: f.timeout}, f.cluster.flags())
+	runs, err := f.RunExperiments(cmd, &experimentDriver{cluster: f.cluster, timeout: f.timeout})
 	if hasTimedOut := ctx.Err() != nil && untimed.Err() == nil; err != nil && hasTimedOut {
 		err = fmt.Errorf("%w: %w", context.Cause(ctx), err)
 	}
@@ -208,7 +212,7 @@ func (f *clusterTest) clusterOf(t *v1alpha1.PosTest) *cluster {
 // newRun returns the run of a test as kubectl apply has left it.
 func (f *clusterTest) newRun(t *v1alpha1.PosTest) *testreport.Run {
 	kubectl := f.clusterOf(t).advisedCommand
-	replay := "kubectl posnet test " + test.ReplayArgs(f.Files, f.Command, f.cluster.flags())
+	replay := "kubectl posnet test " + test.ReplayArgs(f.Files, f.Command, f.replayFlags)
 	r := &testreport.Run{
 		Test: t, Driver: testreport.Cluster,
 		Replay: kubectl("delete", "postest", t.Name, "--ignore-not-found") + " && " + replay,

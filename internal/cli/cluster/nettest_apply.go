@@ -1,7 +1,6 @@
 package cluster
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -10,6 +9,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/test"
@@ -26,10 +27,13 @@ var errNoTest = errors.New("the files contain no PosTest")
 // batch is the input of one kubectl apply.
 type batch struct {
 	flags   []string
-	objects []byte // a JSON stream for standard input
+	objects []map[string]any // for standard input
 
 	test *v1alpha1.PosTest // the only object, if it must wait for its turn
 }
+
+// isURL reports whether kubectl downloads the objects, which this program then never sees.
+func (b batch) isURL() bool { return len(b.objects) == 0 }
 
 // readBatches validates all local files, and returns their objects in order. URLs are left to kubectl. With
 // oneByOne, each test is a batch of its own.
@@ -69,18 +73,18 @@ func groupObjects(objects []map[string]any, oneByOne bool) ([]batch, error) {
 			delete(object, "status")
 		}
 
-		text, err := json.Marshal(object)
-		if err != nil {
-			return nil, err
-		}
-
 		// Client-side apply copies an object into an annotation, which is too small for snapshots.
 		flags := []string{"--filename=-"}
 		if (document.Object{Fields: object}).String("data", v1alpha1.SnapshotDataKey) != "" {
 			flags = append(flags, "--server-side")
 		}
 		if oneByOne && object["kind"] == v1alpha1.TestKind {
-			b := batch{flags: flags, objects: text, test: &v1alpha1.PosTest{}}
+			text, err := json.Marshal(object)
+			if err != nil {
+				return nil, err
+			}
+
+			b := batch{flags: flags, objects: []map[string]any{object}, test: &v1alpha1.PosTest{}}
 			if err := json.Unmarshal(text, b.test); err != nil {
 				return nil, err
 			}
@@ -93,9 +97,64 @@ func groupObjects(objects []map[string]any, oneByOne bool) ([]batch, error) {
 		}
 
 		last := &batches[len(batches)-1]
-		last.objects = fmt.Appendf(last.objects, "%s\n", text)
+		last.objects = append(last.objects, object)
 	}
 	return append(batches, tests...), nil
+}
+
+// flagsToRepeat returns the flags of a command that applies the same batches again.
+func (c *cluster) flagsToRepeat(batches []batch) []string {
+	if slices.ContainsFunc(batches, batch.isURL) {
+		return c.forAnyNamespace().flags()
+	}
+
+	var namespaces []string
+	for _, b := range batches {
+		for _, object := range b.objects {
+			namespaces = append(namespaces, document.Object{Fields: object}.String("metadata", "namespace"))
+		}
+	}
+	return c.replayFlags(namespaces)
+}
+
+// encodeBatch returns the input of kubectl apply. No flag sets a namespace only for the objects that name none, so it writes
+// that of the context into them. kubectl removes it again if a kind has no namespace.
+func (c *cluster) encodeBatch(ctx context.Context, b batch) (input []byte, err error) {
+	kept, err := c.keptContext()
+	if err != nil {
+		return nil, err
+	}
+
+	usesContext := c.namespace == "" && kept.namespace != ""
+	if usesContext && b.isURL() {
+		return nil, c.checkNamespaceIsUnchanged(ctx, kept)
+	}
+
+	for _, object := range b.objects {
+		own, _, _ := unstructured.NestedFieldNoCopy(object, "metadata", "namespace") // kubectl refuses one that is no string
+		if hasNone := own == nil || own == ""; usesContext && hasNone {
+			(&unstructured.Unstructured{Object: object}).SetNamespace(kept.namespace)
+		}
+
+		text, err := json.Marshal(object)
+		if err != nil {
+			return nil, err
+		}
+		input = fmt.Appendf(input, "%s\n", text)
+	}
+	return input, nil
+}
+
+// checkNamespaceIsUnchanged precedes the apply of a URL, for whose objects kubectl reads the namespace of the context again.
+func (c *cluster) checkNamespaceIsUnchanged(ctx context.Context, kept kubeContext) error {
+	own := *c
+	own.context = kept.name
+
+	now, err := own.readContext(ctx)
+	if err == nil && now != kept {
+		return fmt.Errorf("the namespace of context %s is no longer %s: run the command again with --namespace", kept.name, kept.namespace)
+	}
+	return err
 }
 
 // apply applies a batch, and returns the tests among its objects with the namespaces that kubectl has chosen.
@@ -103,7 +162,11 @@ func (c *cluster) apply(ctx context.Context, b batch) ([]*v1alpha1.PosTest, erro
 	ctx, cancel := context.WithTimeout(ctx, applyTimeout)
 	defer cancel()
 
-	out, err := c.run(ctx, bytes.NewReader(b.objects), append([]string{"apply", fieldManager, "--output=json"}, b.flags...)...)
+	input, err := c.encodeBatch(ctx, b)
+	if err != nil {
+		return nil, err
+	}
+	out, err := c.forAnyNamespace().run(ctx, input, append([]string{"apply", fieldManager, "--output=json"}, b.flags...)...)
 	if err != nil {
 		return nil, err
 	}

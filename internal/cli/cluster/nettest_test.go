@@ -44,8 +44,9 @@ func TestStatusOfTestIsNotApplied(t *testing.T) {
 		}
 
 		const want = `{"kind":"PosTest","spec":{"network":"net"}}`
-		if got := strings.TrimSpace(string(batches[0].objects)); got != want {
-			t.Errorf("oneByOne=%v: got %s, want %s", oneByOne, got, want)
+		input, err := newCluster("test").encodeBatch(t.Context(), batches[0])
+		if got := strings.TrimSpace(string(input)); got != want {
+			t.Errorf("oneByOne=%v: got %s and %v, want %s", oneByOne, got, err, want)
 		}
 	}
 }
@@ -59,7 +60,7 @@ func TestEarlierRunIsNoted(t *testing.T) {
 		"it has started":  {v1alpha1.PosTestStatus{Steps: make([]v1alpha1.TestStepStatus, 1)}, "was started by an earlier run"},
 		"it has finished": {v1alpha1.PosTestStatus{Verdict: v1alpha1.VerdictPassed}, "has the verdict of an earlier run"},
 	} {
-		got := (&clusterTest{cluster: &cluster{}}).newRun(&v1alpha1.PosTest{Status: tt.status}).Note
+		got := (&clusterTest{cluster: newCluster("test")}).newRun(&v1alpha1.PosTest{Status: tt.status}).Note
 		if (got == "") != (tt.note == "") || !strings.Contains(got, tt.note) {
 			t.Errorf("%s: got %q", name, got)
 		}

@@ -24,7 +24,8 @@ func newRoot(name string, c *cluster) *cobra.Command {
 	root := usage.NewGroup(name, "Use the proof-of-stake networks of a cluster")
 	root.Annotations = map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl posnet"}
 	root.Long = `kubectl posnet works with the networks in a Kubernetes cluster. It uses the same
-configuration as kubectl. Commands that need a node forward a port to it, and
+configuration as kubectl. A command keeps its context and namespace, even if you
+switch them while it runs. Commands that need a node forward a port to it, and
 reconnect if the connection breaks.
 
 Select a network with --network, or with the argument NETWORK. You can omit an
@@ -35,7 +36,11 @@ Exit codes:
   1  The command failed, or the network is not ready.
   2  The arguments are invalid.
   3  The result is unknown, for example because the cluster is unreachable.`
-	root.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error { return c.resolveNetwork(cmd.Context()) }
+	root.PersistentPreRunE = func(cmd *cobra.Command, _ []string) error {
+		c.keepContext(cmd)
+		return c.resolveNetwork(cmd.Context())
+	}
+
 	flags := root.PersistentFlags()
 	flags.StringVarP(&c.namespace, "namespace", "n", "", "namespace of the network; empty for that of the context")
 	flags.StringVar(&c.context, "context", "", "context of the kubeconfig")

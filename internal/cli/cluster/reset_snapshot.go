@@ -71,7 +71,7 @@ func (s resetSnapshot) upload(ctx context.Context, c *cluster) error {
 
 	// If kubectl continued after a rejected ConfigMap, the operator would fill the PosSnapshot with the current accounts.
 	for object := range bytes.SplitSeq(manifest.EncodeSnapshot(s.name, s.content), []byte("\n---\n")) {
-		if _, err := c.run(ctx, bytes.NewReader(object), "apply", "--server-side", fieldManager, "--filename=-"); err != nil {
+		if _, err := c.run(ctx, object, "apply", "--server-side", fieldManager, "--filename=-"); err != nil {
 			return err
 		}
 	}

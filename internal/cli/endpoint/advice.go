@@ -15,7 +15,14 @@ import (
 )
 
 // selectingFlags select the network, in posnet and in the plugin of kubectl.
-var selectingFlags = []string{"url", "dir", "network", "namespace", "context", "kubeconfig"}
+var selectingFlags = []string{"url", "dir", "network"}
+
+type clusterFlagsKey struct{}
+
+// WithClusterFlags returns the context for a command of the plugin. Its advice ends with the flags that select its cluster.
+func WithClusterFlags(ctx context.Context, flags func() []string) context.Context {
+	return context.WithValue(ctx, clusterFlagsKey{}, flags)
+}
 
 // Command returns a command line that selects its network with the same flags as cmd.
 func Command(cmd *cobra.Command, args ...string) string { return repeatFlags(cmd).Command(args...) }
@@ -32,6 +39,10 @@ func repeatFlags(cmd *cobra.Command) admin.CommandLines {
 			value = nodeurl.Redact(value)
 		}
 		flags = append(flags, "--"+name+"="+value)
+	}
+
+	if clusterFlags, isPlugin := cmd.Context().Value(clusterFlagsKey{}).(func() []string); isPlugin {
+		flags = append(flags, clusterFlags()...)
 	}
 
 	return admin.LinesWith(cmd.Root().CommandPath(), flags...)

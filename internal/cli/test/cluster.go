@@ -20,6 +20,8 @@ import (
 
 // Cluster makes the requests of an experiment. Package cluster implements it with kubectl. It is safe for concurrent use.
 type Cluster interface {
+	// ReplayFlags returns the flags that select the same cluster again, for files whose objects have these namespaces.
+	ReplayFlags(namespaces []string) []string
 	// Check returns why the cluster would refuse a run. It changes nothing.
 	Check(context.Context, ClusterCase) error
 	// Run writes the status to r, and returns once nothing of the run is left. An error means that no further run can be trusted

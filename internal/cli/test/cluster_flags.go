@@ -62,8 +62,8 @@ func (f *ClusterFlags) IsExperiment(cmd *cobra.Command) (bool, error) {
 	return false, nil
 }
 
-// RunExperiments runs each test with each combination. args are the flags that select the cluster.
-func (f *ClusterFlags) RunExperiments(cmd *cobra.Command, cluster Cluster, args []string) ([]*testreport.Run, error) {
+// RunExperiments runs each test with each combination.
+func (f *ClusterFlags) RunExperiments(cmd *cobra.Command, cluster Cluster) ([]*testreport.Run, error) {
 	if err := f.checkExperiment(); err != nil {
 		return nil, err
 	}
@@ -79,8 +79,10 @@ func (f *ClusterFlags) RunExperiments(cmd *cobra.Command, cluster Cluster, args 
 	if err != nil {
 		return nil, err
 	}
-	s.source = clusterSource{objects, s.errs}
+	source := clusterSource{objects, s.errs}
+	s.source = source
 
+	args := cluster.ReplayFlags(source.namespaces())
 	d := clusterDriver{cluster: cluster, args: args, files: f.Files, runs: f.experiment.runs, parallel: f.parallel}
 	return s.runExperiments(cmd.Context(), d)
 }

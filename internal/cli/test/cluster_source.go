@@ -40,6 +40,18 @@ func (s clusterSource) cases(edit networkEditor) (cases []testCase, err error) {
 	return cases, nil
 }
 
+// namespaces returns that of each test and network. It is empty for an object that names none.
+func (s clusterSource) namespaces() (names []string) {
+	for _, t := range s.objects.Tests {
+		names = append(names, t.Namespace)
+	}
+	for _, n := range s.objects.Networks {
+		names = append(names, n.Namespace)
+	}
+
+	return names
+}
+
 // describeUnapplied names the objects of other kinds. A pod may need one, such as a pull secret.
 func describeUnapplied(objects *manifest.Objects) (notices []string) {
 	for _, fields := range objects.Unstructured {

@@ -26,6 +26,8 @@ type recordingCluster struct {
 	replays      []string
 }
 
+func (*recordingCluster) ReplayFlags([]string) []string { return nil }
+
 func (c *recordingCluster) Check(_ context.Context, one ClusterCase) error {
 	c.checked = append(c.checked, one)
 	if c.refusedImage != "" && one.Network.Spec.Image == c.refusedImage {
@@ -54,7 +56,7 @@ func (c *recordingCluster) run(t *testing.T, args ...string) error {
 			t.Fatalf("%q would apply the files", args)
 		}
 		if err == nil {
-			_, err = f.RunExperiments(cmd, c, nil)
+			_, err = f.RunExperiments(cmd, c)
 		}
 		return err
 	}
