@@ -62,7 +62,9 @@ func openAPIView(t *testing.T) *apiView {
 			http.NotFound(w, r)
 			return
 		}
-		if r.Method == http.MethodPost {
+
+		// While its files or its websocket are late, the page itself posts to /status.
+		if r.Method == http.MethodPost && r.URL.Path == apiPrefix {
 			body, _ := io.ReadAll(r.Body) // the test compares it
 			r.Body = io.NopCloser(bytes.NewReader(body))
 			v.received <- string(body)

@@ -82,7 +82,7 @@ func TestEachRequestCanFail(t *testing.T) {
 	isTried := map[string]bool{
 		"GET /":         true, // the browser shows its own error
 		"GET /icon.svg": true, // decoration
-		"POST /":        true, // only asks why there is no websocket
+		"POST /status":  true, // only asks why there is no websocket
 	}
 
 	for _, view := range views {

@@ -295,7 +295,7 @@ async function updateProblem() {
 /** Asks by HTTP why a websocket was rejected, which browsers hide. */
 async function rejection() {
   try {
-    const response = await fetchFromNode("./", { method: "POST", body: '{"op":"status"}' });
+    const response = await fetchFromNode("status", { method: "POST", body: "{}" });
     return response.ok ? "" : (await response.json()).error;
   } catch {
     return "";
