@@ -1,14 +1,22 @@
 // The guest that all tabs of this browser share.
-// It has a lease at the node, so it outlasts reloads and a locked screen.
+// It has a lease at one node, its host, so it outlasts reloads and a locked screen.
 import { computed, effect, signal } from "./vendor.js";
-import { ConnectionError, RejectedError, connect, hex } from "./client.js";
-import { hasStatus } from "./failover.js";
+import { ConnectionError, RejectedError, hex } from "./client.js";
+import { hasStatus, pause } from "./failover.js";
+import { endLeaseAt, findOwnHost, hasLeaseExpired, sendJoin, sendLeave } from "./guesthost.js";
 import { node, status, validators } from "./live.js";
 import { storedPerNetwork } from "./pernetwork.js";
 import { number, t } from "./text.js";
 
 /** @import { Client } from "./client.js" */
-/** @typedef {{ session: string, token: string, balance: number, bpm: number, leaving?: boolean }} Lease */
+/** @import { Host } from "./guesthost.js" */
+
+/**
+ * host is the name of the node. Version 0.10 stored none, and such a lease uses the page's main connection.
+ * @typedef {{ session: string, token: string, balance: number, bpm: number, host?: string, leaving?: boolean }} Lease
+ */
+
+/** @typedef {{ token: string, client: Client }} LeaseConnection The connection of this tab to the host of a lease. */
 
 // In milliseconds. A full network evicts guests that were idle for a minute.
 const renewInterval = 15_000;
@@ -16,9 +24,12 @@ const renewInterval = 15_000;
 // A busy tab can miss the moment in which a lease is leaving, so hasLeft stores why it has ended.
 /** @type {{ value: { lease: Lease | null, balance: number, hasLeft: boolean, session?: string } }} */
 const saved = storedPerNetwork("guest", { lease: null, balance: 10, hasLeft: false });
-/** The idempotency key of an entry that has got no lease yet. The node may have one, whose response was lost. */
-const attempt = storedPerNetwork("attempt", /** @type {{ key?: string }} */ ({}));
+/** The idempotency key and host of an entry without a lease. The host may have one, whose response was lost. */
+const attempt = storedPerNetwork("attempt", /** @type {{ key?: string, host?: string }} */ ({}));
 const confirmedToken = signal("");
+
+/** @type {LeaseConnection | null} */
+let held = null;
 
 export const guest = computed(() => saved.value.lease);
 /** The balance of the last entry. A student who enters again stays in the same group. */
@@ -61,6 +72,52 @@ function refusalOf(error) {
   return hasStatus(error, 429) ? drawIsFull() : error;
 }
 
+/** @param {LeaseConnection | null} connection replaces and closes the previous one */
+function hold(connection) {
+  held?.client.close();
+  held = connection;
+}
+
+/** @param {Lease} lease */
+function connectionOf({ host, token }) {
+  if (!host) return node.value;
+  return held?.token === token ? held.client : null;
+}
+
+/** Returns the node that may have a lease from an earlier attempt. */
+const hostOfAttempt = () => (hasLeaseExpired() ? null : (attempt.value.host ?? null));
+
+/**
+ * Asks a node for a lease, and stores it.
+ * @param {Host} host
+ * @param {number} balance
+ * @param {number} bpm
+ */
+async function requestLease({ name, client }, balance, bpm) {
+  const isRetry = Boolean(hostOfAttempt());
+  const idempotencyKey = attempt.value.key ?? hex(crypto.getRandomValues(new Uint8Array(16)));
+  attempt.value = { key: idempotencyKey, host: name };
+
+  // The page's main connection detects a silent network sooner.
+  const stopWatching = node.subscribe((main) => main || client.close());
+  try {
+    const lease = /** @type {Lease} */ (await sendJoin(client, { balance, bpm, lease: true, idempotencyKey }));
+    hold({ token: lease.token, client });
+    confirmedToken.value = lease.token;
+    setGuest({ ...lease, host: name });
+    attempt.value = {};
+  } catch (error) {
+    // A node reports a closed or full draw only if the key has no lease. A busy one has not looked for the key.
+    const hasNoLease = isRetry ? hasStatus(error, 403, 429) : error instanceof RejectedError;
+    if (hasNoLease) attempt.value = {};
+
+    client.close();
+    guestMessage.value = refusalOf(error);
+  } finally {
+    stopWatching();
+  }
+}
+
 /**
  * @param {number} balance
  * @param {number} bpm
@@ -69,26 +126,14 @@ export async function enter(balance, bpm) {
   isFormWaiting.value = true;
   guestMessage.value = "";
 
-  const idempotencyKey = attempt.value.key ?? hex(crypto.getRandomValues(new Uint8Array(16)));
-  attempt.value = { key: idempotencyKey };
+  // On the main connection, waiting for a place would block the other requests of the page.
+  const host = await findOwnHost(hostOfAttempt);
 
-  /** @type {Client | undefined} */
-  let client;
-  // Only the page's main connection detects a silent network.
-  const stopWatching = node.subscribe((main) => main || client?.close());
-  try {
-    client = await connect(); // of its own: waiting for a place would block the other requests of the page
-    const lease = /** @type {Lease} */ (await client.call("join", { balance, bpm, lease: true, idempotencyKey }));
-    confirmedToken.value = lease.token;
-    setGuest(lease);
-    attempt.value = {};
-  } catch (error) {
-    guestMessage.value = refusalOf(error);
-  } finally {
-    stopWatching();
-    client?.close();
-    isFormWaiting.value = false;
-  }
+  if (guest.value) host?.client.close(); // another tab has entered meanwhile
+  else if (host) await requestLease(host, balance, bpm);
+  else guestMessage.value = t("cannotEnter");
+
+  isFormWaiting.value = false;
 }
 
 /**
@@ -113,12 +158,13 @@ export const leave = () => change({ leaving: true });
 let limitedToken = "";
 
 async function renew() {
-  if (!guest.value || !node.value) return;
+  const client = guest.value && connectionOf(guest.value);
+  if (!guest.value || !client) return;
 
   const { token, balance, bpm, leaving } = guest.value;
   let failure;
   try {
-    await (leaving ? node.value.call("leave", { token }) : node.value.call("join", { token, balance, bpm }));
+    await (leaving ? sendLeave(client, token) : sendJoin(client, { token, balance, bpm }));
   } catch (error) {
     if (!(error instanceof RejectedError)) return; // the next connection tries again
     failure = error;
@@ -141,6 +187,37 @@ async function renew() {
 }
 
 /**
+ * Keeps a connection to the host while the lease lasts. It ends the lease if the host stays away until it has expired.
+ * @param {string} name
+ * @param {string} token
+ */
+async function stayConnected(name, token) {
+  const isCurrent = () => guest.value?.token === token;
+
+  for (let losses = 0; isCurrent(); losses++) {
+    if (held?.token !== token) {
+      const host = await findOwnHost(() => (isCurrent() && !hasLeaseExpired() ? name : null));
+      if (host?.name !== name || !isCurrent()) {
+        host?.client.close();
+        if (isCurrent()) setGuest(null);
+        return;
+      }
+
+      hold({ token, client: host.client });
+      renew();
+    }
+
+    const connection = held;
+    await connection?.client.closed;
+    if (held === connection) {
+      held = null;
+      confirmedToken.value = "";
+    }
+    await pause(losses);
+  }
+}
+
+/**
  * Follows a change of the guest, whichever tab has made it.
  *
  * Two tabs can enter at the same time, and a page without TLS has no locks. The lease that is stored last counts, and
@@ -150,6 +227,7 @@ async function renew() {
  */
 function followGuest(old, lease) {
   if (old?.token === lease?.token) return;
+  if (held?.token !== lease?.token) hold(null);
 
   if (!lease) {
     guestMessage.value = t(saved.value.hasLeft ? "sessionEnded" : "leaseEnded");
@@ -157,7 +235,10 @@ function followGuest(old, lease) {
   }
 
   guestMessage.value = "";
-  if (old) node.value?.call("leave", { token: old.token }).catch(() => {}); // it has ended, or expires without renewals
+  if (old?.host) endLeaseAt(old.host, old.token);
+  else if (old) node.value?.call("leave", { token: old.token }).catch(() => {}); // or it expires without renewals
+
+  if (lease.host) stayConnected(lease.host, lease.token);
   if (!confirmed.value) renew();
 }
 

@@ -2,12 +2,13 @@
 import {
   changeBpm, confirmed, enter, guest, guestMessage, isFormWaiting, lastBalance, lastSession, leave,
 } from "./guest.js";
+import { missingHost } from "./guesthost.js";
 import { lastWin } from "./lastwin.js";
 import { fairness, second, stale, status } from "./live.js";
 import { guestColor, guestName, otherGuestNames } from "./names.js";
 import { Message } from "./notice.js";
 import { Strip } from "./strip.js";
-import { number, percent, t } from "./text.js";
+import { clean, number, percent, t } from "./text.js";
 import { Card, Chart, StakeBar, html, useNode } from "./ui.js";
 import { WaitButton } from "./waitbutton.js";
 
@@ -40,6 +41,7 @@ export function Join() {
 
   const most = params.maxGuestBalance;
   const balance = Math.min(lastBalance.value, most);
+  const message = missingHost.value ? t("hostMissing", { name: clean(missingHost.value) }) : guestMessage.value;
 
   return html`
     ${own ? html`<${Chances} own=${own} />` : heading}
@@ -55,7 +57,7 @@ export function Join() {
         ${own && html`
           <${WaitButton} isWaiting=${own.leaving} waitingText=${t("leaving")} onClick=${leave}>${t("leave")}<//>`}
       </form>
-      <${Message} value=${guestMessage.value} />
+      <${Message} value=${message} />
       <p>${own ? t("leaseRules") : t("guestRules", { guests: number(params.maxGuests), balance: number(most) })}</p>
     <//>`;
 }
