@@ -57,4 +57,6 @@ func TestEmptyFlagsAreRefused(t *testing.T) {
 	})
 }
 
+func TestIntegerFlagsAreDecimal(t *testing.T) { flagtest.CheckIntegers(t, command()) }
+
 func TestPathFlagsExpandHome(t *testing.T) { flagtest.CheckHomePaths(t, command(), "listen") }

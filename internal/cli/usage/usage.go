@@ -14,6 +14,7 @@ import (
 func Prepare(root *cobra.Command) {
 	expandHomeInCommands(root) // first, because it needs the lists of pflag itself
 	refuseEmptyFlags(root)
+	readIntegersAsDecimal(root)
 }
 
 // Args accepts the named arguments, such as "ACCOUNT AMOUNT", or one that is optional, such as

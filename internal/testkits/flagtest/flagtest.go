@@ -2,6 +2,7 @@
 package flagtest
 
 import (
+	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -55,6 +56,39 @@ func CheckHomePaths(t *testing.T, root *cobra.Command, texts ...string) {
 		isExpanded := err == nil && strings.Contains(flag.Value.String(), home+"/a")
 		if isExpanded == slices.Contains(texts, flag.Name) {
 			t.Errorf("%s %q --%s=%s: got %q and the error %v", root.Name(), path, flag.Name, value, flag.Value, err)
+		}
+	})
+}
+
+// CheckIntegers checks that each integer flag of each command reads decimal digits, and no others. root must be ready to run.
+func CheckIntegers(t *testing.T, root *cobra.Command) {
+	t.Helper()
+
+	const refused = "an error"
+	values := map[string]string{
+		"0": "0", "00": "0", "7": "7", "010": "10", "08": "8", "0100": "100", "1_000": "1000", "0_10": "10",
+		"0x10": refused, "0b10": refused, "0o10": refused, "00x10": refused, "0-1": refused,
+	}
+
+	visitFlags(root, nil, func(path []string, flag *pflag.Flag) {
+		kind := flag.Value.Type()
+		if !strings.Contains(kind, "int") {
+			return
+		}
+
+		cases := maps.Clone(values)
+		if strings.HasPrefix(kind, "int") {
+			cases["-010"] = "-10"
+		}
+
+		for text, want := range cases {
+			got := refused
+			if flag.Value.Set(text) == nil {
+				got = flag.Value.String()
+			}
+			if got != want {
+				t.Errorf("%s %q --%s=%s: got %s, want %s", root.Name(), path, flag.Name, text, got, want)
+			}
 		}
 	})
 }
