@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -17,7 +19,8 @@ func TestStoredSecretsAreRefusedAndNotPrinted(t *testing.T) {
 	must(t, err)
 	secret = strings.TrimSpace(secret)
 
-	run := func(program, line, value string) (code int, output string) {
+	var stdin string
+	run := func(program, line string, more ...string) (code int, output string) {
 		root := newRoot("v1")
 		if program == pluginName {
 			root = newPluginRoot("v1")
@@ -26,7 +29,8 @@ func TestStoredSecretsAreRefusedAndNotPrinted(t *testing.T) {
 		var out strings.Builder
 		root.SetOut(&out)
 		root.SetErr(&out)
-		code = runProgram(t.Context(), root, strings.Fields(strings.ReplaceAll(line, "SECRET", value)))
+		root.SetIn(strings.NewReader(stdin))
+		code = runProgram(t.Context(), root, append(strings.Fields(line), more...))
 
 		return code, strings.ToLower(out.String())
 	}
@@ -44,8 +48,25 @@ func TestStoredSecretsAreRefusedAndNotPrinted(t *testing.T) {
 	} {
 		for _, line := range lines {
 			for _, value := range []string{secret, "0x" + strings.ToUpper(secret)} {
-				if code, out := run(program, line, value); code != usage.ExitUsage || strings.Contains(out, secret[:16]) {
+				code, out := run(program, strings.ReplaceAll(line, "SECRET", value))
+				if code != usage.ExitUsage || strings.Contains(out, secret[:16]) {
 					t.Errorf("%s %s: got the exit code %d and %s", program, line, code, out)
+				}
+			}
+		}
+	}
+
+	// Data can come from elsewhere than the command line.
+	file := filepath.Join(t.TempDir(), "data")
+	for _, data := range []string{secret + "\n", `{"secret": "0x` + strings.ToUpper(secret) + `"}`, "\xff\x00" + secret} {
+		must(t, os.WriteFile(file, []byte(data), 0o600))
+		stdin = data
+
+		for _, program := range []string{"posnet", pluginName} {
+			for _, source := range []string{file, "-"} {
+				code, out := run(program, "send --from dev0 --data-file", source)
+				if code != usage.ExitUsage || strings.Contains(out, secret[:16]) {
+					t.Errorf("%s with %q in %s: got the exit code %d and %s", program, data, source, code, out)
 				}
 			}
 		}
@@ -53,7 +74,7 @@ func TestStoredSecretsAreRefusedAndNotPrinted(t *testing.T) {
 
 	// The user's own program may need a secret.
 	const exitNotFound = 127
-	if code, out := run("posnet", "up -- missing --key SECRET", secret); code != exitNotFound {
+	if code, out := run("posnet", "up -- missing --key", secret); code != exitNotFound {
 		t.Errorf("a secret for the user's command: got the exit code %d and %s", code, out)
 	}
 }

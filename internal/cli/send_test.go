@@ -216,26 +216,47 @@ func TestMintThatOneNodeDropsIsUnknown(t *testing.T) {
 	}
 }
 
-func TestNoTokensGoToTheIDOfARecord(t *testing.T) {
+func TestNoTokensGoToAHash(t *testing.T) {
 	t.Parallel()
 
+	// Half of all hashes are valid keys.
+	isKey := func(h types.Hash) bool { return types.PublicKey(h).Check() == nil }
+
 	n := startNetwork(t, "pool.size >= 1")
+	for !isKey(n.Genesis.Network()) {
+		n = startNetwork(t, "pool.size >= 1")
+	}
 	url := n.Nodes[0].Addresses().API
 
-	// Half of all ids are valid keys.
-	var sent struct{ ID types.Hash }
+	hashes := map[string]types.Hash{"the network": n.Genesis.Network()}
 	var spent uint64
-	for ; spent == 0 || types.PublicKey(sent.ID).Check() != nil; spent++ {
+	for ; len(hashes) < 3; spent++ {
+		var sent struct{ ID types.Hash }
 		out, err := posnet(t.Context(), "send", "--from=dev0", "--to=dev1", "1", "-ojson", "--url", url)
 		must(t, errors.Join(err, json.Unmarshal([]byte(out), &sent)))
-	}
+		if isKey(sent.ID) {
+			hashes["a record"] = sent.ID
+		}
 
-	for _, line := range []string{"send --from dev0 --to %s 5 --url %s", "mint %s 5 --url %s"} {
-		if _, err := posnet(t.Context(), strings.Fields(fmt.Sprintf(line, sent.ID, url))...); usage.ExitCode(err) != usage.ExitUsage {
-			t.Errorf("%s: got %v", line, err)
+		status, err := n.Nodes[0].Backend().Status(t.Context())
+		must(t, err)
+		if isKey(status.HeadHash) {
+			hashes["a block"] = status.HeadHash
 		}
 	}
-	awaitSpent(t, n, spent)
+
+	for subject, hash := range hashes {
+		for _, line := range []string{"send --from dev0 --to %s 5 --url %s", "mint %s 5 --url %s"} {
+			if _, err := posnet(t.Context(), strings.Fields(fmt.Sprintf(line, hash, url))...); usage.ExitCode(err) != usage.ExitUsage {
+				t.Errorf("%s, with the hash of %s: got %v", line, subject, err)
+			}
+		}
+	}
+
+	// No node knows this account as a hash.
+	_, err := posnet(t.Context(), "send", "--from=dev0", "--to", types.GenerateKey().Public().String(), "1", "--url", url)
+	must(t, err)
+	awaitSpent(t, n, spent+1)
 }
 
 // BenchmarkSend measures the time from connecting until a transfer is final, without the start of a process.

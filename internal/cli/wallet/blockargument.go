@@ -51,9 +51,7 @@ func (a blockArgument) resolve(ctx context.Context, c *endpoint.Connection) (int
 	}
 
 	if len(a.digits) == 2*len(types.Hash{}) {
-		var block message.Block
-		err := c.Do(ctx, message.OpBlock, map[string]any{"hash": a.digits, "items": false}, &block)
-		return int64(block.Index), err
+		return findBlock(ctx, c, a.digits)
 	}
 
 	block, err := FindRecentBlock(ctx, c, a.digits)
@@ -61,6 +59,14 @@ func (a blockArgument) resolve(ctx context.Context, c *endpoint.Connection) (int
 		return a.height, nil
 	}
 	return int64(block.Height), err
+}
+
+// findBlock returns the height of the block with a whole hash.
+func findBlock(ctx context.Context, c *endpoint.Connection, hash string) (int64, error) {
+	var block message.Block
+	err := c.Do(ctx, message.OpBlock, map[string]any{"hash": hash, "items": false}, &block)
+
+	return int64(block.Index), err
 }
 
 // FindRecentBlock returns the block whose hash begins with some digits. Nodes index only whole hashes, so it searches

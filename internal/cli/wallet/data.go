@@ -52,6 +52,9 @@ func (f *dataFlags) read(cmd *cobra.Command) (data []byte, err error) {
 			source, types.MaxDataBytes)
 	}
 
+	if name, _, isFound := findSecret(string(data)); isFound {
+		return nil, usage.Errorf("%s contains the secret of the key %s, which a block would publish: send other data", source, name)
+	}
 	return data, nil
 }
 

@@ -36,19 +36,34 @@ func (a accountArgument) warnOfValidator(cmd *cobra.Command, c *endpoint.Connect
 	}
 }
 
-// checkRecordID returns an error if a receiver is the id of a record. Half of all ids are also valid public keys.
-func (a accountArgument) checkRecordID(ctx context.Context, c *endpoint.Connection) error {
+// refuseHash returns an error if a receiver is a hash that the node knows. Half of all hashes are also valid public keys.
+func (a accountArgument) refuseHash(ctx context.Context, c *endpoint.Connection) error {
 	key, isKeyed := a.account.Key()
 	if !isKeyed || a.keyName != "" {
 		return nil
 	}
 
+	if meaning, isKnown := identifyHash(ctx, c, types.Hash(key)); isKnown {
+		return usage.Errorf("the receiver %s is %s, so no key could spend its tokens: use the account that posnet key list shows",
+			a.account, meaning)
+	}
+	return nil
+}
+
+// identifyHash returns what a hash stands for. After a failed lookup, it is unknown.
+func identifyHash(ctx context.Context, c *endpoint.Connection, hash types.Hash) (meaning string, isKnown bool) {
+	if hash == c.Node.NetworkID {
+		return "the id of the network", true
+	}
+
 	ctx, cancel := context.WithTimeout(ctx, endpoint.RequestTimeout)
 	defer cancel()
 
-	if _, err := c.Record(ctx, types.Hash(key)); err == nil {
-		return usage.Errorf("the receiver %s is the id of a record, so no key could spend its tokens: "+
-			"use the account that posnet key list shows", a.account)
+	if _, err := c.Record(ctx, hash); err == nil {
+		return "the id of a record", true
 	}
-	return nil
+	if _, err := findBlock(ctx, c, hash.String()); err == nil {
+		return "the hash of a block", true
+	}
+	return "", false
 }

@@ -153,7 +153,7 @@ func (f *submitFlags) transfer(cmd *cobra.Command, record types.Record, to accou
 	if err != nil {
 		return err
 	}
-	if err := to.checkRecordID(cmd.Context(), s.connection); err != nil {
+	if err := to.refuseHash(cmd.Context(), s.connection); err != nil {
 		return err
 	}
 
