@@ -47,6 +47,7 @@ func (o *Objects) parse(source string, data []byte) error {
 	}
 	if len(objects) == 0 {
 		o.Notices = append(o.Notices, notice("%s: the file contains no objects", source))
+		o.emptyFiles = append(o.emptyFiles, source)
 	}
 
 	for _, object := range objects {

@@ -25,10 +25,11 @@ type Objects struct {
 	// Notices name the files that contribute nothing, objects that occur twice, and doubtful spellings. See also Unused.
 	Notices []string
 
-	sources  []string // the files and directories that were given
-	total    document.Total
-	entries  []entry
-	warnings []string // the Notices about spellings, for which nothing is ignored
+	sources    []string // the files and directories that were given
+	emptyFiles []string // that have no objects, as messages name them
+	total      document.Total
+	entries    []entry
+	warnings   []string // the Notices about spellings, for which nothing is ignored
 }
 
 // LoadObjects reads what kubectl reads: YAML or JSON files with any number of objects of any kind, and
@@ -49,6 +50,11 @@ func LoadObjects(paths []string) (*Objects, error) {
 	}
 	o.addAdjacentSnapshots()
 	return o, nil
+}
+
+// IsEmptyFile reports whether a path is that of a file without objects. That of a directory or a pattern is not.
+func (o *Objects) IsEmptyFile(path string) bool {
+	return slices.Contains(o.emptyFiles, document.Name(path))
 }
 
 // Load is like LoadObjects for a file with one network and no other objects.

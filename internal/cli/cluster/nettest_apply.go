@@ -14,7 +14,6 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/test"
-	"github.com/posnet/posnet/internal/manifest"
 	"github.com/posnet/posnet/internal/manifest/document"
 	"github.com/posnet/posnet/internal/nettest"
 )
@@ -39,7 +38,7 @@ func (b batch) isURL() bool { return len(b.objects) == 0 }
 // oneByOne, each test is a batch of its own.
 func readBatches(files []string, oneByOne bool, errs io.Writer) ([]batch, error) {
 	local := slices.DeleteFunc(slices.Clone(files), document.IsURL)
-	objects, err := manifest.LoadObjects(local)
+	objects, err := test.LoadFiles(local)
 	if err != nil {
 		return nil, err
 	}

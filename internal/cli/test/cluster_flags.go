@@ -8,7 +8,6 @@ import (
 
 	"github.com/posnet/posnet/internal/cli/testreport"
 	"github.com/posnet/posnet/internal/cli/usage"
-	"github.com/posnet/posnet/internal/manifest"
 	"github.com/posnet/posnet/internal/manifest/document"
 )
 
@@ -75,7 +74,7 @@ func (f *ClusterFlags) RunExperiments(cmd *cobra.Command, cluster Cluster) ([]*t
 		return nil, err
 	}
 
-	objects, err := manifest.LoadObjects(f.Files)
+	objects, err := LoadFiles(f.Files)
 	if err != nil {
 		return nil, err
 	}

@@ -21,7 +21,6 @@ import (
 	"github.com/posnet/posnet/internal/cli/testreport"
 	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/localnet/validator"
-	"github.com/posnet/posnet/internal/manifest"
 )
 
 // laptopFlags are the flags of posnet test.
@@ -149,7 +148,7 @@ func (f *laptopFlags) newSource(programs map[string]string, errs io.Writer) (sou
 		return builtInSource{command: f.Command, programs: programs, errs: errs}, nil
 	}
 
-	objects, err := manifest.LoadObjects(f.Files)
+	objects, err := LoadFiles(f.Files)
 	return fileSource{objects: objects, command: f.Command, programs: programs, isRandom: f.random, seed: f.seed, errs: errs}, err
 }
 

@@ -72,7 +72,7 @@ func (s conformanceSource) loadFeatures() (*v1alpha1.PosNetworkSpec, error) {
 		return nil, nil
 	}
 
-	objects, err := manifest.LoadObjects(s.files)
+	objects, err := LoadFiles(s.files)
 	if err != nil {
 		return nil, err
 	}

@@ -21,6 +21,20 @@ import (
 	"github.com/posnet/posnet/node/config"
 )
 
+// LoadFiles reads the values of -f, and refuses one that names a file without objects. The command that should have written a
+// test there may have failed, and other tests would pass in its place.
+func LoadFiles(paths []string) (*manifest.Objects, error) {
+	objects, err := manifest.LoadObjects(paths)
+	if err != nil {
+		return nil, err
+	}
+
+	if i := slices.IndexFunc(paths, objects.IsEmptyFile); i >= 0 {
+		return nil, fmt.Errorf("%s contains no objects: write a test or a network into it, or omit its -f", document.Name(paths[i]))
+	}
+	return objects, nil
+}
+
 // fileSource has the tests of the user's files on a laptop, and gives a test to each network that has none.
 type fileSource struct {
 	objects  *manifest.Objects
