@@ -55,7 +55,8 @@ func (s *submission) recoverUnsigned(ctx context.Context, c *connection, found m
 		return err
 	}
 
-	if types.Time(status.HeadTime).Std().Sub(s.pending.Record.Time.Std()) > ledger.UnsignedMaxAge {
+	canExpire := status.ProtocolVersion > 0
+	if age := types.Time(status.HeadTime).Std().Sub(s.pending.Record.Time.Std()); canExpire && age > ledger.UnsignedMaxAge {
 		c.observeHeight(status.Height)
 		return s.settle(ctx, c, fmt.Errorf("it has expired after %v", ledger.UnsignedMaxAge))
 	}

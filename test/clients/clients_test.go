@@ -121,6 +121,7 @@ var situations = []struct {
 	{name: "times: equal payments of several programs", run: equalPaymentsOfPrograms},
 
 	{name: "expiry: lost mint", run: expiredMint},
+	{name: "expiry: none in protocol version 0", run: oldMintWithoutExpiry},
 	{name: "expiry: pruned blocks", run: expiredMintAfterPruning},
 	{name: "expiry: backfill", run: expiredMintDuringBackfill},
 	{name: "expiry: another node has the blocks", run: expiredMintWithOtherNode, except: differences{command: "--url names one node"}},

@@ -3,11 +3,13 @@ package clients_test
 import (
 	"encoding/json"
 	"fmt"
+	"regexp"
 	"strings"
 	"time"
 
 	"github.com/posnet/posnet/client"
 	"github.com/posnet/posnet/internal/testkits/inprocess"
+	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/types"
 )
@@ -50,6 +52,25 @@ func expiredMint(f *fixture) {
 	f.expect(committed, resolveIncluded)
 	f.expect(committed, resolveRecent)
 	f.expectIncome(4301)
+}
+
+// Another node may still commit the mint, so to call it dropped could pay twice.
+func oldMintWithoutExpiry(f *fixture) {
+	d := newDesign(f.T, 1)
+	d.Spec.Ledger.MaxDataBytes = nil
+	planned, ports, err := d.Topology(0)
+	check(f.T, err)
+	ports.Release()
+
+	laterFields := regexp.MustCompile(`"(protocolVersion|maxUnsignedPerSecond)": \d+,`)
+	d.Genesis, err = genesis.Parse(laterFields.ReplaceAll(planned.Genesis.Encode(), nil))
+	check(f.T, err)
+	f.network = inprocess.Start(f.T, d, 0)
+
+	f.open(f.address())
+	f.expect(committed, f.mint(1))
+	f.expect(committed, f.resolveExpired())
+	f.expectIncome(101)
 }
 
 // The mint may be in the pruned block, so to call it dropped could pay twice.

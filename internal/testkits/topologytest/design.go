@@ -4,6 +4,7 @@ package topologytest
 
 import (
 	"bytes"
+	"cmp"
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
@@ -26,6 +27,7 @@ type Design struct {
 	Nonce     types.Hash              // nonce of the genesis
 	LogLevel  string                  // of all nodes; empty for info
 	Snapshot  *genesis.Snapshot       // initial accounts, in addition to those of the spec; nil: none
+	Genesis   *genesis.Genesis        // if set, it replaces that of the spec
 }
 
 // New returns the design of a manifest. Its spec can be changed until the first call of Topology,
@@ -80,8 +82,11 @@ func (d *Design) Topology(later int) (*topology.Topology, *Ports, error) {
 	t, err := topology.New(in)
 	if err != nil {
 		block.Release()
+		return nil, nil, err
 	}
-	return t, ports, err
+
+	t.Genesis = cmp.Or(d.Genesis, t.Genesis)
+	return t, ports, nil
 }
 
 // portsPerNode is the number of ports of a node: p2p, client API, monitoring and console.
