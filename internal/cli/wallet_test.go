@@ -3,6 +3,7 @@ package cli
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -139,6 +140,45 @@ func TestLoadWithRule(t *testing.T) {
 	if err != nil || !strings.Contains(out, "each committed exactly once") {
 		t.Errorf("%v\n%s", err, out)
 	}
+}
+
+func TestInterruptedLoadFailsWithReportAndRefund(t *testing.T) {
+	t.Parallel()
+
+	n := startNetwork(t, "pool.size >= 1")
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+
+	var out string
+	result := make(chan error, 1)
+	go func() {
+		var err error
+		out, err = posnet(ctx, "load", "--from=dev0", "--rate=50", "--for=10m", "-ojson", "--url", n.Nodes[0].Addresses().API)
+		result <- err
+	}()
+
+	const payments = 10 // to the accounts of the load
+	await.NoError(t, "the first transfer", func() error {
+		if s, _ := n.Nodes[0].Backend().Status(t.Context()); s.Totals.Records <= payments {
+			return fmt.Errorf("the chain has %d records", s.Totals.Records)
+		}
+		return nil
+	})
+	interrupt()
+
+	if err := <-result; err == nil || usage.ExitCode(err) != usage.ExitFailed {
+		t.Errorf("got %v", err)
+	}
+
+	var report struct {
+		Sent, Committed int
+		Accounted       bool
+	}
+	must(t, json.Unmarshal([]byte(out), &report))
+	if report.Sent == 0 || report.Committed != report.Sent || !report.Accounted {
+		t.Errorf("the report is %s", out)
+	}
+	awaitSpent(t, n, 0)
 }
 
 // proxy forwards connections to a node.

@@ -53,7 +53,8 @@ func New(node endpoint.Endpoint) *cobra.Command {
 		Use:   "load",
 		Short: "Send transfers at a constant rate, and check that none is lost",
 		Long: `Send signed transfers at a constant rate. The command fails unless the chain
-includes each of them exactly once.
+includes each of them exactly once. If a signal ends the load early, the command
+prints its report, and fails too.
 
 The transfers go between new accounts. These get their tokens from the faucet,
 or from the key that you name with --from. If the network is overloaded and
@@ -119,6 +120,11 @@ func (f *flags) run(cmd *cobra.Command) error {
 	stats, err := f.fundAndLoad(ctx, nodes, errs)
 	stop()
 	wg.Wait()
+
+	interruption := f.checkInterruption(ctx, stats)
+	if interruption != nil && stats.Sent == 0 {
+		return interruption
+	}
 	if err != nil {
 		if reason := checkQuorum(context.WithoutCancel(ctx), c.Client); reason != nil {
 			err = fmt.Errorf("%w; %w", err, reason)
@@ -127,11 +133,25 @@ func (f *flags) run(cmd *cobra.Command) error {
 	if stats.Sent == 0 {
 		return cmp.Or(err, errors.New("the load ended before its first transfer: increase --for"))
 	}
+
 	r := newReport(stats, f.rate, err)
 	if f.output != "" {
-		return errors.Join(err, f.output.PrintObject(out, r))
+		return errors.Join(interruption, err, f.output.PrintObject(out, r))
 	}
-	return errors.Join(err, r.print(out))
+	return errors.Join(interruption, err, r.print(out))
+}
+
+// checkInterruption returns an error if a signal has ended the load before its time.
+func (f *flags) checkInterruption(ctx context.Context, stats loadgen.Stats) error {
+	switch {
+	case ctx.Err() == nil:
+		return nil
+	case stats.Sent == 0:
+		return errors.New("interrupted before the first transfer")
+	case stats.Duration() < f.duration:
+		return fmt.Errorf("interrupted after %v of %v", stats.Duration().Truncate(100*time.Millisecond), f.duration)
+	}
+	return nil
 }
 
 // fundAndLoad runs the load with new accounts, which get their tokens from the faucet or from the key of --from.
