@@ -189,7 +189,7 @@ func (c *connection) attempt(ctx context.Context, f func(context.Context, *conne
 	case err == nil || ctx.Err() != nil:
 		return err != nil, err
 	case requestCtx.Err() != nil || statusOf(err) == message.StatusServiceUnavailable:
-		c.fail(errNodeGivenUp)
+		c.giveUp(err.Error())
 		return true, err
 	}
 
@@ -197,6 +197,9 @@ func (c *connection) attempt(ctx context.Context, f func(context.Context, *conne
 }
 
 var errNodeGivenUp = errors.New("the node makes no progress: trying another connection")
+
+// giveUp ends a connection. The other calls that use it get the reason, which can name the remedy.
+func (c *connection) giveUp(reason string) { c.fail(fmt.Errorf("%w: %s", errNodeGivenUp, reason)) }
 
 // connection returns the shared connection, which it replaces if it has ended.
 func (n *Network) connection(ctx context.Context) (*connection, error) {

@@ -244,6 +244,42 @@ func TestAcceptedBatchIsNeverDropped(t *testing.T) {
 	}
 }
 
+// A refusal ends the connection that the calls share, and so the requests of the other calls.
+func TestEachCallLearnsWhyANodeIsUnavailable(t *testing.T) {
+	t.Parallel()
+
+	network, urls := startNodes(t, 1, atOnce)
+	inprocess.LimitStorage(inprocess.SizeWithoutRecords, network.Nodes...)
+	n := connect(t, urls[0])
+
+	var mu sync.Mutex
+	var reasons []string
+	deadline := time.Now().Add(time.Second) // the calls report their reasons in the second half
+	ctx, cancel := context.WithDeadline(t.Context(), deadline)
+	defer cancel()
+
+	var wg sync.WaitGroup
+	for range 20 {
+		wg.Go(func() {
+			_, _ = n.Send(ctx, client.Mint(client.AccountOf("shop"), 1), client.SendOptions{OnWait: func(reason string) {
+				mu.Lock()
+				defer mu.Unlock()
+
+				if time.Now().Before(deadline) { // later, a dial can time out
+					reasons = append(reasons, reason)
+				}
+			}})
+		})
+	}
+	wg.Wait()
+
+	for _, reason := range reasons {
+		if !strings.Contains(reason, "storage.size") {
+			t.Fatalf("a call waits because %s", reason)
+		}
+	}
+}
+
 // The call ends while its merge is in flight.
 func TestCanceledCallKeepsItsNonce(t *testing.T) {
 	t.Parallel()

@@ -49,6 +49,7 @@ var situations = []struct {
 	{name: "unknown outcome", run: unknownOutcome},
 	{name: "reset under a client", run: resetUnderClient, except: oneCall},
 	{name: "rejections", run: rejections},
+	{name: "nodes without space", run: nodesWithoutSpace},
 	{name: "equal payments at once", run: equalPayments},
 	{name: "overdraft at once", run: concurrentOverdraft},
 	{name: "payment before a loop has connected", run: paymentAfterLoopBegan, except: oneCall},
