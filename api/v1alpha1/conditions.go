@@ -17,7 +17,7 @@ const (
 	ConditionStalled = "Stalled"
 
 	// ConditionDegraded is true if a validator is offline or behind, reports false heights,
-	// or could not restart.
+	// or could not restart. It is also true while a node rejects records for lack of space.
 	ConditionDegraded = "Degraded"
 
 	// ConditionQuorumLost is true if two thirds of the stake or less are online, after it

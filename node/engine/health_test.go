@@ -117,6 +117,9 @@ func TestProbesWithFullVolume(t *testing.T) {
 			if err != nil || s.VolumeFull != c.isFull || (s.Warning != "") != c.isShort || (n.Busy() != nil) != c.isShort {
 				t.Errorf("%s: full: %v, warning: %q, busy: %v, error: %v", c.when, s.VolumeFull, s.Warning, n.Busy(), err)
 			}
+			if s.RejectsRecords != c.isShort {
+				t.Errorf("%s: rejectsRecords is %v", c.when, s.RejectsRecords)
+			}
 		}
 	})
 }

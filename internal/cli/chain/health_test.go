@@ -55,6 +55,19 @@ func TestStatusError(t *testing.T) {
 	}
 }
 
+func TestStatusErrorHasLackOfSpaceAndHalt(t *testing.T) {
+	for _, isFull := range []bool{false, true} {
+		s := message.Status{
+			RejectsRecords: true, VolumeFull: isFull, Ready: !isFull, Disk: message.Disk{Bounded: true},
+			Halt: &message.Halt{Message: "no quorum"},
+		}
+
+		if got := fmt.Sprint(statusError(s, time.Now())); !strings.Contains(got, "storage.size") || !strings.Contains(got, s.Halt.Message) {
+			t.Errorf("full: %v: got %s", isFull, got)
+		}
+	}
+}
+
 func TestStatusErrorNamesFaults(t *testing.T) {
 	for name, tt := range map[string]struct {
 		active    []message.ActiveFault

@@ -13,6 +13,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/internal/control/freshness"
 	"github.com/posnet/posnet/internal/control/mining"
 )
@@ -21,14 +22,14 @@ import (
 
 // pendingReason returns why an object is not ready; empty: it is ready. The error means that waiting does
 // not help.
-func pendingReason(name string, generation, observed int64, conditions []metav1.Condition) (string, error) {
-	ready := meta.FindStatusCondition(conditions, v1alpha1.ConditionReady)
+func pendingReason(name string, generation, observed int64, list []metav1.Condition) (string, error) {
+	ready := meta.FindStatusCondition(list, v1alpha1.ConditionReady)
 	switch {
 	case observed != generation || ready == nil:
 		return "the operator has not reported on the newest manifest yet", nil
 	case ready.Status == metav1.ConditionTrue:
 		return "", nil
-	case meta.IsStatusConditionTrue(conditions, v1alpha1.ConditionStalled):
+	case meta.IsStatusConditionTrue(list, v1alpha1.ConditionStalled):
 		return ready.Message, fmt.Errorf("%s is stalled: %s", name, ready.Message)
 	}
 
@@ -86,13 +87,13 @@ func checkRestart(n *v1alpha1.PosNetwork) error {
 	return nil
 }
 
-// findPenalty returns the message about a jailed or banned validator. These are the reason of Ready only if nothing
-// else is wrong.
-func findPenalty(n *v1alpha1.PosNetwork) (message string, isOnlyIssue bool) {
-	penalties := []string{v1alpha1.ConditionValidatorJailed, v1alpha1.ConditionValidatorBanned}
+// findLastingIssue returns the message about an issue that no restart ends: a penalty, or a lack of space. These are the reason
+// of Ready only if nothing else is wrong.
+func findLastingIssue(n *v1alpha1.PosNetwork) (message string, isOnlyIssue bool) {
+	reasons := []string{v1alpha1.ConditionValidatorJailed, v1alpha1.ConditionValidatorBanned, conditions.ReasonOutOfSpace}
 
 	ready := meta.FindStatusCondition(n.Status.Conditions, v1alpha1.ConditionReady)
-	if n.Status.ObservedGeneration == n.Generation && ready != nil && slices.Contains(penalties, ready.Reason) {
+	if n.Status.ObservedGeneration == n.Generation && ready != nil && slices.Contains(reasons, ready.Reason) {
 		return ready.Message, true
 	}
 	return "", false

@@ -78,7 +78,7 @@ func TestMarkUnknown(t *testing.T) {
 	}
 }
 
-func TestFindPenalty(t *testing.T) {
+func TestFindLastingIssue(t *testing.T) {
 	because := func(reason string) *v1alpha1.PosNetwork {
 		return networkWith(metav1.Condition{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Reason: reason})
 	}
@@ -89,11 +89,12 @@ func TestFindPenalty(t *testing.T) {
 	}{
 		"jailed":             {because(v1alpha1.ConditionValidatorJailed), true},
 		"banned":             {because(v1alpha1.ConditionValidatorBanned), true},
+		"out of space":       {because("OutOfSpace"), true},
 		"another issue":      {because("RollingOut"), false},
 		"before the restart": {edited(because(v1alpha1.ConditionValidatorJailed)), false},
 		"no status":          {networkWith(), false},
 	} {
-		if _, got := findPenalty(tt.network); got != tt.want {
+		if _, got := findLastingIssue(tt.network); got != tt.want {
 			t.Errorf("%s: got %v", name, got)
 		}
 	}

@@ -64,11 +64,11 @@ func (c *cluster) checkRestartable(ctx context.Context) error {
 	return checkRestart(&networks[0])
 }
 
-// awaitRestart is like awaitReady, but only reports a jailed or banned validator, which no restart can help.
+// awaitRestart is like awaitReady, but only reports an issue that no restart ends.
 func (c *cluster) awaitRestart(ctx context.Context, progress func(string)) error {
 	return c.pollNetwork(ctx, progress, func(n *v1alpha1.PosNetwork) (string, error) {
-		if penalty, isOnlyIssue := findPenalty(n); isOnlyIssue {
-			progress(penalty)
+		if issue, isOnlyIssue := findLastingIssue(n); isOnlyIssue {
+			progress(issue)
 			return "", nil
 		}
 		return networkPendingReason(n)

@@ -103,7 +103,7 @@ func (f *flags) run(cmd *cobra.Command) error {
 	}
 	defer c.Close()
 
-	if err := checkQuorum(ctx, c.Client); err != nil {
+	if err := checkNode(ctx, c.Client); err != nil {
 		return endpoint.FindControls(cmd, f.node, c.Node).WithRemedy(err, c.Node)
 	}
 	if remedy, isNeeded := c.Remedy(cmd); isNeeded {
@@ -126,7 +126,7 @@ func (f *flags) run(cmd *cobra.Command) error {
 		return interruption
 	}
 	if err != nil {
-		if reason := checkQuorum(context.WithoutCancel(ctx), c.Client); reason != nil {
+		if reason := checkNode(context.WithoutCancel(ctx), c.Client); reason != nil {
 			err = fmt.Errorf("%w; %w", err, reason)
 		}
 	}
@@ -221,7 +221,8 @@ func (f *flags) load(ctx context.Context, options loadgen.Options, keys []types.
 	})
 }
 
-func checkQuorum(ctx context.Context, c *client.Client) error {
+// checkNode returns an error if the chain is halted, or if the node lacks the space for a load.
+func checkNode(ctx context.Context, c *client.Client) error {
 	ctx, cancel := context.WithTimeout(ctx, endpoint.RequestTimeout)
 	defer cancel()
 	status, err := c.Status(ctx)
@@ -229,10 +230,11 @@ func checkQuorum(ctx context.Context, c *client.Client) error {
 		return err
 	}
 
+	var halt error
 	if status.Halt != nil {
-		return errors.New(nodestatus.ExplainHalt(status))
+		halt = errors.New(nodestatus.ExplainHalt(status))
 	}
-	return nil
+	return errors.Join(nodestatus.CheckSpace(&status), halt)
 }
 
 // completeBlocks mints tokens while records wait, one per RetryDelay. Otherwise the last records would

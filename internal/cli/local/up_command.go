@@ -62,7 +62,7 @@ func runWithCommand(ctx context.Context, o localnet.RunOptions, args []string) e
 			return errors.New("interrupted before the command started")
 		}
 
-		n, err := findReady(ctx, dir)
+		n, err := findUsable(ctx, dir)
 		if err != nil {
 			return err
 		}

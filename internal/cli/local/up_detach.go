@@ -20,7 +20,6 @@ import (
 	"github.com/posnet/posnet/internal/cli/usercommand"
 	"github.com/posnet/posnet/internal/localnet"
 	"github.com/posnet/posnet/internal/localnet/admin"
-	"github.com/posnet/posnet/node/health/archive"
 )
 
 // posnet up --detach runs itself again with detachedEnv, and shows the errors of that process until readyLine.
@@ -91,29 +90,14 @@ func (f *upFlags) printDetached(cmd *cobra.Command, pid int) error {
 		down = append(down, n.Name)
 	}
 
-	state, waitErr := "is ready", checkBounds(cmd.Context(), n)
+	// The network keeps running, because the user raises storage.size with posnet set.
+	state, waitErr := "is ready", checkSpace(cmd.Context(), n)
 	if waitErr != nil {
-		state = "serves reads"
+		state, waitErr = "serves reads", usage.Unknown(waitErr)
 	}
 	text := fmt.Sprintf("network %s %s at %s: stop it with %s", n.Name, state, n.URL, n.Lines().InDir(down...))
 
 	return cmp.Or(f.output.Print(cmd, UpResult{Running: &n.Info}, text), waitErr)
-}
-
-// checkBounds returns an error with exit code 3 if nodes wait for a larger storage.size. They keep running for that edit.
-func checkBounds(ctx context.Context, n *admin.Network) error {
-	var waiting []string
-	for _, s := range admin.Statuses(ctx, n.URLs()) {
-		if archive.IsAtBound(s) {
-			waiting = append(waiting, s.Name)
-		}
-	}
-
-	if len(waiting) == 0 {
-		return nil
-	}
-	return usage.Unknown(fmt.Errorf("the network is not ready, because the data of %s has reached storage.size: raise that field",
-		strings.Join(waiting, ", ")))
 }
 
 // findByPID returns the network that a process runs, and the number of running networks in dir.

@@ -33,7 +33,7 @@ func (f *upFlags) runTethered(ctx context.Context, o localnet.RunOptions, out io
 	usage.OmitFlagCompletion()
 	o.RunCommand = runHosted
 	o.Use = func(ctx context.Context, _ string) error {
-		n, err := findReady(ctx, o.Dir)
+		n, err := findUsable(ctx, o.Dir)
 		if err != nil {
 			return err
 		}

@@ -203,6 +203,8 @@ func degraded(e *evaluation) metav1.Condition {
 		reason = ReasonValidatorsAwaited
 	case len(e.unreadyFullNodes) > 0:
 		reason = ReasonFullNodesNotReady
+	case e.lackOfSpace() != nil: // last, because kubectl posnet restart succeeds with this reason
+		reason = ReasonOutOfSpace
 	}
 	switch {
 	case e.Hibernated && len(e.Issues) == 0:
@@ -241,6 +243,9 @@ func (e *evaluation) degradedMessage() string {
 	}
 	if len(e.unreadyFullNodes) > 0 {
 		messages = append(messages, "full nodes offline or not caught up: "+strings.Join(e.unreadyFullNodes, ", "))
+	}
+	if err := e.lackOfSpace(); err != nil {
+		messages = append(messages, err.Error())
 	}
 	if len(e.Issues) > 0 {
 		messages = append(messages, joinMessages(e.Issues))

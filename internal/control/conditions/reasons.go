@@ -61,6 +61,9 @@ const (
 	ReasonValidatorsSilent       = "ValidatorsSilent"  // they follow the chain, but their votes do not arrive
 	ReasonValidatorsAwaited      = "ValidatorsAwaited" // an epoch cannot end without their signatures
 	ReasonFullNodesNotReady      = "FullNodesNotReady" // they are offline or have not caught up
+	// ReasonOutOfSpace means that nodes reject records. It must not make Stalled true: a node reads a larger storage.size
+	// late, so a deployment tool would fail the edit that repairs the network.
+	ReasonOutOfSpace = "OutOfSpace"
 )
 
 // needsIntervention says of a reason whether waiting does not help. Without an entry, that is so for a blocker, and

@@ -9,6 +9,7 @@ import (
 
 	"github.com/posnet/posnet/internal/basics/printable"
 	"github.com/posnet/posnet/node/health/archive"
+	"github.com/posnet/posnet/node/health/nodestatus"
 )
 
 var archiveReasons = map[archive.Kind]string{archive.Behind: "ArchiveBehind", archive.Stranded: "ArchiveStranded"}
@@ -40,6 +41,18 @@ func storageLow(e *evaluation) metav1.Condition {
 		return conditionFalse("SufficientSpace", "no volume is nearly full")
 	}
 	return conditionTrue(reason, "%s", strings.Join(messages, "; "))
+}
+
+// lackOfSpace returns an error if nodes reject records until the user gives them space.
+func (e *evaluation) lackOfSpace() error {
+	var shortage nodestatus.Shortage
+	for _, n := range e.Nodes {
+		if n.Status != nil {
+			shortage.Add(n.Name, n.Status)
+		}
+	}
+
+	return shortage.Err()
 }
 
 // describeVolumes names the nodes that are low on space, and the remedy for all of them.

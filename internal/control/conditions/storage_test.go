@@ -34,6 +34,35 @@ func TestStorageLow(t *testing.T) {
 	}
 }
 
+func TestNodeThatRejectsRecordsDegradesTheNetwork(t *testing.T) {
+	for name, tt := range map[string]struct {
+		change func(o *conditions.Observation)
+		reason string
+	}{
+		"a validator":             {func(*conditions.Observation) {}, conditions.ReasonOutOfSpace},
+		"a full node":             {func(o *conditions.Observation) { *o = healthyObservation(15, 100, 50, 0) }, conditions.ReasonOutOfSpace},
+		"it stores no blocks":     {func(o *conditions.Observation) { o.Nodes[2].Status.Ready = false }, conditions.ReasonValidatorsBehind},
+		"another node is offline": {func(o *conditions.Observation) { o.Nodes[1].Status = nil }, conditions.ReasonValidatorsOffline},
+	} {
+		o := healthyObservation(15, 1000, 50, 10)
+		tt.change(&o)
+		o.Nodes[2].Status.RejectsRecords = true
+		o.Nodes[2].Status.Disk = message.Disk{Bounded: true}
+
+		s := conditions.Status(o, v1alpha1.PosNetworkStatus{Phase: v1alpha1.PhaseRunning})
+		got := formatConditions(s)
+
+		for kind, want := range map[string]string{"Ready": "False " + tt.reason, "Degraded": "True " + tt.reason} {
+			if !strings.HasPrefix(got[kind], want) || !strings.Contains(got[kind], "storage.size") {
+				t.Errorf("%s: %s is %s", name, kind, got[kind])
+			}
+		}
+		if s.Phase != v1alpha1.PhaseDegraded || meta.IsStatusConditionTrue(s.Conditions, v1alpha1.ConditionStalled) {
+			t.Errorf("%s: the phase is %s, and Stalled is %s", name, s.Phase, got["Stalled"])
+		}
+	}
+}
+
 func TestStorageLowAdvisesOnce(t *testing.T) {
 	var nodes []conditions.Node
 	for _, name := range []string{"alice", "bob", "carol", "dave"} {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/posnet/posnet/internal/control/nodemonitor"
 	"github.com/posnet/posnet/internal/manifest/topology"
+	"github.com/posnet/posnet/internal/testkits/inprocess"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -51,6 +52,28 @@ func TestIdleNetwork(t *testing.T) {
 	submitMint(t, n)
 	if changed := <-r.changes; changed != alpha {
 		t.Errorf("%v changed, want %v", changed, alpha)
+	}
+}
+
+// An idle chain has no block whose report would carry the news.
+func TestLackOfSpaceIsAChange(t *testing.T) {
+	t.Parallel()
+
+	n := startNetwork(t, "pool.size >= 1")
+	r := newTestMonitor(t)
+	r.Track(alpha, monitoredNetwork(n))
+	r.awaitSnapshot("all nodes are online", hasCaughtUp(4))
+	r.awaitSnapshot("there are lists", hasLists)
+	for len(r.changes) > 0 {
+		<-r.changes
+	}
+
+	inprocess.LimitStorage(inprocess.SizeWithoutRecords, n.Nodes[0])
+	r.clock.Step(time.Minute)
+	r.clock.AwaitPoll(t)
+
+	if status := r.Snapshot(alpha).Nodes[0].Status; len(r.changes) == 0 || !status.RejectsRecords {
+		t.Errorf("%d changes, and the status %+v", len(r.changes), status)
 	}
 }
 

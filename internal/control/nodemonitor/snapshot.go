@@ -162,7 +162,9 @@ func (s *Snapshot) isEquivalent(other *Snapshot) bool {
 func (n Node) withoutCounters() Node {
 	n.Winners, n.Blocks = nil, nil
 	if s := n.Status; s != nil {
-		n.Status = &message.Status{HeadHash: s.HeadHash, Ready: s.Ready, Voting: s.Voting, Step: s.Step, Evidence: s.Evidence}
+		n.Status = &message.Status{
+			HeadHash: s.HeadHash, Ready: s.Ready, Voting: s.Voting, Step: s.Step, Evidence: s.Evidence, RejectsRecords: s.RejectsRecords,
+		}
 		if !s.Voting {
 			n.Status.Warning = s.Warning // what it waits for
 		}

@@ -29,7 +29,7 @@ func TestWaitsAndStorageSize(t *testing.T) {
 		"one node is at its bound":       {[]int{bob}, message.Disk{Bound: 100, Bounded: true}, Ready},
 		"a quorum is at its bound":       {[]int{alice, bob, carol}, message.Disk{Bound: 100, Bounded: true}, Ready},
 		"a node still has its old bound": {[]int{bob}, message.Disk{Bound: 50, Bounded: true}, Pending},
-		"the disk is full":               {[]int{bob}, message.Disk{Bound: 100}, Pending},
+		"the disk is full":               {[]int{bob}, message.Disk{Bound: 100}, Ready},
 	} {
 		n := newNetwork()
 		for _, i := range c.full {

@@ -11,7 +11,6 @@ import (
 
 	"github.com/posnet/posnet/internal/control/nodemonitor"
 	"github.com/posnet/posnet/internal/localnet/watch"
-	"github.com/posnet/posnet/node/health/archive"
 	"github.com/posnet/posnet/node/health/liveness"
 	"github.com/posnet/posnet/node/health/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -102,7 +101,7 @@ func (w *Wait) Check(nodes []watch.Node, s *nodemonitor.Snapshot, now time.Time)
 	if err := checkRegions(nodes, s); err != nil && w.needsRegions {
 		return Futile, err
 	}
-	if haltsAtBound(s) || (w.acceptsHalt && staysHalted(s)) {
+	if haltsForSpace(s) || (w.acceptsHalt && staysHalted(s)) {
 		return Ready, nil
 	}
 	if err := w.strandedError(s); err != nil {
@@ -170,7 +169,7 @@ func (w *Wait) checkNodes(nodes []watch.Node, s *nodemonitor.Snapshot) error {
 			return fmt.Errorf("%s has not read its new storage.size yet", node.Name)
 		case status.Regions != nil && status.Regions.Hash != nodes[i].RegionsHash:
 			return fmt.Errorf("%s has not read the current regions yet", node.Name)
-		case !canCatchUp || separated[node.Name] || isAtBound(node):
+		case !canCatchUp || separated[node.Name] || isFull(node):
 		case isStranded(s, node): // see strandedError
 		case w.acceptsLostData && !status.Voting && status.Height >= w.height && peers+1 < len(nodes):
 			// It has lost its data, and may wait for a node that the user starts next.
@@ -201,16 +200,16 @@ func checkRegions(nodes []watch.Node, s *nodemonitor.Snapshot) error {
 	return errors.New(nodestatus.ExplainIgnoredRegions(names))
 }
 
-// isAtBound reports whether a node waits for a larger storage.size. It serves reads, and the user raises the size on the
+// isFull reports whether a node stores no blocks until it gets space. It serves reads, and the user raises storage.size on the
 // running network, so a wait for it must not fail.
-func isAtBound(node nodemonitor.Node) bool {
-	return node.Status != nil && archive.IsAtBound(node.Status)
+func isFull(node nodemonitor.Node) bool {
+	return node.Status != nil && node.Status.VolumeFull
 }
 
-// haltsAtBound reports whether the nodes that are not at their bound could not be a quorum, even if they all voted.
-func haltsAtBound(s *nodemonitor.Snapshot) bool {
+// haltsForSpace reports whether the nodes that are not full could not be a quorum, even if they all voted.
+func haltsForSpace(s *nodemonitor.Snapshot) bool {
 	state := func(v message.Validator) liveness.State {
-		waits := func(n nodemonitor.Node) bool { return n.Key == v.Key && isAtBound(n) }
+		waits := func(n nodemonitor.Node) bool { return n.Key == v.Key && isFull(n) }
 		return liveness.VotingIf(!slices.ContainsFunc(s.Nodes, waits))
 	}
 

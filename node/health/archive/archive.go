@@ -75,9 +75,6 @@ func LowOnSpace(nodes []Node) (low []Node) {
 	return low
 }
 
-// IsAtBound reports whether a node stores no blocks until its storage.size is raised.
-func IsAtBound(s *message.Status) bool { return s.VolumeFull && s.Disk.Bounded }
-
 // DiskWarnings returns a line for each disk and for each storage.size that runs short. The nodes must run on one host. Disks
 // of equal size count as the same disk: the free space cannot identify a disk, because it changes between polls.
 func DiskWarnings(nodes []Node) (lines []string) {

@@ -92,6 +92,8 @@ type Status struct {
 	Awaited []string `json:"awaited,omitempty"`
 	// VolumeFull is true while the node stores no blocks for lack of space.
 	VolumeFull bool `json:"volumeFull,omitempty"`
+	// RejectsRecords is true while the node accepts no records until it gets more space. That begins before VolumeFull.
+	RejectsRecords bool `json:"rejectsRecords,omitempty"`
 
 	// Time is the time that a block would get now: the node's clock, but not before the newest block or the genesis.
 	Time Timestamp `json:"time,omitzero"`

@@ -1132,6 +1132,8 @@ export interface Status {
   awaited?: string[];
   /** VolumeFull is true while the node stores no blocks for lack of space. */
   volumeFull?: boolean;
+  /** RejectsRecords is true while the node accepts no records until it gets more space. That begins before VolumeFull. */
+  rejectsRecords?: boolean;
   /** Time is the time that a block would get now: the node's clock, but not before the newest block or the genesis. */
   time?: string;
   /** AdvancedSeconds is how far posnet mine --advance has moved the chain's time ahead of the node's clock. Time, RecordTime
