@@ -43,6 +43,10 @@ func TestNodeThatRejectsRecordsDegradesTheNetwork(t *testing.T) {
 		"a full node":             {func(o *conditions.Observation) { *o = healthyObservation(15, 100, 50, 0) }, conditions.ReasonOutOfSpace},
 		"it stores no blocks":     {func(o *conditions.Observation) { o.Nodes[2].Status.Ready = false }, conditions.ReasonValidatorsBehind},
 		"another node is offline": {func(o *conditions.Observation) { o.Nodes[1].Status = nil }, conditions.ReasonValidatorsOffline},
+		"a full node is offline": {func(o *conditions.Observation) {
+			*o = withFullNode()
+			o.Nodes[3].Status = nil
+		}, conditions.ReasonFullNodesNotReady},
 	} {
 		o := healthyObservation(15, 1000, 50, 10)
 		tt.change(&o)
