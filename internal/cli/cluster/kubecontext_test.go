@@ -203,20 +203,10 @@ func TestNamespacesOfAppliedObjects(t *testing.T) {
 	}
 }
 
-func TestURLDoesNotFollowASwitch(t *testing.T) {
-	k := &applyingCluster{t: t}
-	out := runPlugin(t, "test -f https://files.example/study.yaml", k.output)
-
-	if k.applies > 0 || !strings.Contains(out, "--namespace") {
-		t.Errorf("kubectl apply has run %d times:\n%s", k.applies, out)
-	}
-}
-
 // applyingCluster chooses namespaces as kubectl apply does after the switch. Its last object is a test, which fails at once.
 type applyingCluster struct {
 	t          *testing.T
 	config     switchedConfig
-	applies    int
 	namespaces []string
 	test       v1alpha1.PosTest
 }
@@ -233,7 +223,6 @@ func (k *applyingCluster) output(cmd *exec.Cmd) ([]byte, error) {
 		return json.Marshal(k.test)
 	}
 
-	k.applies++
 	if !slices.Contains(cmd.Args, keptFlags[0]) || cmd.Stdin == nil {
 		return nil, errors.New("the objects would be applied elsewhere")
 	}

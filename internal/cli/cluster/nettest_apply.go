@@ -125,10 +125,6 @@ func (c *cluster) encodeBatch(ctx context.Context, b batch) (input []byte, err e
 	}
 
 	usesContext := c.namespace == "" && kept.namespace != ""
-	if usesContext && b.isURL() {
-		return nil, c.checkNamespaceIsUnchanged(ctx, kept)
-	}
-
 	for _, object := range b.objects {
 		own, _, _ := unstructured.NestedFieldNoCopy(object, "metadata", "namespace") // kubectl refuses one that is no string
 		if hasNone := own == nil || own == ""; usesContext && hasNone {
@@ -142,18 +138,6 @@ func (c *cluster) encodeBatch(ctx context.Context, b batch) (input []byte, err e
 		input = fmt.Appendf(input, "%s\n", text)
 	}
 	return input, nil
-}
-
-// checkNamespaceIsUnchanged precedes the apply of a URL, for whose objects kubectl reads the namespace of the context again.
-func (c *cluster) checkNamespaceIsUnchanged(ctx context.Context, kept kubeContext) error {
-	own := *c
-	own.context = kept.name
-
-	now, err := own.readContext(ctx)
-	if err == nil && now != kept {
-		return fmt.Errorf("the namespace of context %s is no longer %s: run the command again with --namespace", kept.name, kept.namespace)
-	}
-	return err
 }
 
 // apply applies a batch, and returns the tests among its objects with the namespaces that kubectl has chosen.
