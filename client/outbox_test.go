@@ -252,32 +252,38 @@ func TestEachCallLearnsWhyANodeIsUnavailable(t *testing.T) {
 	inprocess.LimitStorage(inprocess.SizeWithoutRecords, network.Nodes...)
 	n := connect(t, urls[0])
 
-	var mu sync.Mutex
-	var reasons []string
-	deadline := time.Now().Add(time.Second) // the calls report their reasons in the second half
-	ctx, cancel := context.WithDeadline(t.Context(), deadline)
+	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 
-	var wg sync.WaitGroup
-	for range 20 {
-		wg.Go(func() {
-			_, _ = n.Send(ctx, client.Mint(client.AccountOf("shop"), 1), client.SendOptions{OnWait: func(reason string) {
-				mu.Lock()
-				defer mu.Unlock()
-
-				if time.Now().Before(deadline) { // later, a dial can time out
-					reasons = append(reasons, reason)
-				}
-			}})
-		})
-	}
-	wg.Wait()
-
-	for _, reason := range reasons {
-		if !strings.Contains(reason, "storage.size") {
-			t.Fatalf("a call waits because %s", reason)
+	const calls = 20
+	reasons := make(chan string)
+	report := func(reason string) {
+		select {
+		case reasons <- reason:
+		case <-ctx.Done():
 		}
 	}
+
+	var wg sync.WaitGroup
+	for range calls {
+		wg.Go(func() {
+			_, _ = n.Send(ctx, client.Mint(client.AccountOf("shop"), 1), client.SendOptions{OnWait: report})
+		})
+	}
+
+	for range calls {
+		select {
+		case reason := <-reasons:
+			if !strings.Contains(reason, "storage.size") {
+				t.Errorf("a call waits because %s", reason)
+			}
+		case <-time.After(testTimeout):
+			t.Fatal("no call reports why it waits")
+		}
+	}
+
+	cancel()
+	wg.Wait()
 }
 
 // The call ends while its merge is in flight.

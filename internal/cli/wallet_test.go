@@ -157,9 +157,9 @@ func TestInterruptedLoadFailsWithReportAndRefund(t *testing.T) {
 		result <- err
 	}()
 
-	const payments = 10 // to the accounts of the load
+	const beyondFunding = 30 // ten payments to the accounts of the load, and a mint for each half second of their wait
 	await.NoError(t, "the first transfer", func() error {
-		if s, _ := n.Nodes[0].Backend().Status(t.Context()); s.Totals.Records <= payments {
+		if s, _ := n.Nodes[0].Backend().Status(t.Context()); s.Totals.Records < beyondFunding {
 			return fmt.Errorf("the chain has %d records", s.Totals.Records)
 		}
 		return nil
