@@ -100,6 +100,7 @@ func TestNodeStaysWithinStorageSize(t *testing.T) {
 	f := &filler{T: t, key: types.GenerateKey()}
 	project.write("posnet.yaml", fmt.Sprintf(boundedManifest, f.key.Public()))
 	f.start(project, 0)
+	started := f.status().StartedAt
 
 	// The warning precedes the first rejection.
 	for disk := f.status().Disk; disk.Free >= 20*mib && f.sentBytes() < 64*mib; disk = f.status().Disk {
@@ -115,14 +116,7 @@ func TestNodeStaysWithinStorageSize(t *testing.T) {
 		t.Fatalf("after %d MiB, the rejection is %v", f.sentBytes()/mib, rejection)
 	}
 	project.run("test $(du -sk .posnet/small/alice/data | cut -f1) -le 65536")
-
-	// The node still votes, but no command takes the network for ready.
-	project.fails("posnet status", `storage\.size`)
-	project.run("posnet down")
-	project.fails("posnet up -- touch ran", `storage\.size`)
-	project.run("test ! -e ran")
-	f.start(project, 3)
-	started := f.status().StartedAt
+	project.fails("posnet status", `storage\.size`) // although the node still votes
 
 	// A larger size applies when the command returns.
 	project.run("posnet set 'storage: {size: 256Mi}'")

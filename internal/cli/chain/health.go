@@ -31,12 +31,7 @@ func (r *report) lottery() string {
 
 // statusError returns why the network or this node cannot commit the records of its clients.
 func statusError(s message.Status, now time.Time) error {
-	lackOfSpace := nodestatus.CheckSpace(&s)
-	if s.VolumeFull && s.Halt == nil { // that is why the node is not ready
-		return lackOfSpace
-	}
-
-	return errors.Join(lackOfSpace, progressError(s, now))
+	return errors.Join(nodestatus.CheckSpace(&s), progressError(s, now))
 }
 
 // progressError returns why the network cannot commit blocks, or why this node has not caught up.

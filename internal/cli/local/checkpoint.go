@@ -175,7 +175,11 @@ a block are discarded. Your manifest, the logs and all checkpoints stay.`,
 				warnOfHalt(cmd, target.running.Info)
 			}
 		}
-		return format.Print(cmd, restored, text)
+
+		if err := format.Print(cmd, restored, text); err != nil || target.running == nil {
+			return err
+		}
+		return confirmSpace(cmd.Context(), target.running.URLs())
 	})
 
 	return cmd

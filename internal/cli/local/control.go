@@ -114,7 +114,14 @@ func newControl(cmd *cobra.Command, change validatorChange, toRunning bool, resu
 		if !toRunning {
 			warnOfHalt(cmd, n.Info)
 		}
-		return format.Print(cmd, n.Info, fmt.Sprintf(result, validator))
+		if err := format.Print(cmd, n.Info, fmt.Sprintf(result, validator)); err != nil {
+			return err
+		}
+
+		if i := slices.Index(n.Names(), validator); toRunning && i >= 0 {
+			return confirmSpace(cmd.Context(), []string{n.Nodes[i].URL})
+		}
+		return nil
 	}
 
 	return cmd

@@ -1,6 +1,7 @@
 package local
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -93,7 +94,7 @@ func (f *resetFlags) run(cmd *cobra.Command, args []string) error {
 	}
 	printWarnings(cmd.ErrOrStderr(), n.Warnings)
 
-	return f.format.Print(cmd, n.Info, fmt.Sprintf("network %s has a new chain", name))
+	return cmp.Or(f.format.Print(cmd, n.Info, fmt.Sprintf("network %s has a new chain", name)), confirmSpace(cmd.Context(), n.URLs()))
 }
 
 func (f *resetFlags) resetStopped(cmd *cobra.Command, name string) error {

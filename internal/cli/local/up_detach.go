@@ -90,10 +90,9 @@ func (f *upFlags) printDetached(cmd *cobra.Command, pid int) error {
 		down = append(down, n.Name)
 	}
 
-	// The network keeps running, because the user raises storage.size with posnet set.
-	state, waitErr := "is ready", checkSpace(cmd.Context(), n)
+	state, waitErr := "is ready", confirmSpace(cmd.Context(), n.URLs())
 	if waitErr != nil {
-		state, waitErr = "serves reads", usage.Unknown(waitErr)
+		state = "serves reads"
 	}
 	text := fmt.Sprintf("network %s %s at %s: stop it with %s", n.Name, state, n.URL, n.Lines().InDir(down...))
 

@@ -6,6 +6,7 @@ import (
 	"os"
 
 	"github.com/posnet/posnet/internal/cli/chain"
+	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/localnet/admin"
 	"github.com/posnet/posnet/node/health/nodestatus"
 )
@@ -32,17 +33,22 @@ func findUsable(ctx context.Context, dir string) (*admin.Network, error) {
 		return nil, err
 	}
 
-	if err := checkSpace(ctx, n); err != nil {
-		return nil, fmt.Errorf("%w\nthe network is stopped: to change it with posnet set, first run \"%s\" in another terminal",
-			err, upCommand(dir, n.Name))
-	}
-	return n, nil
+	return n, checkSpace(ctx, n.URLs())
 }
 
-// checkSpace returns an error if nodes reject records until the user gives them space.
-func checkSpace(ctx context.Context, n *admin.Network) error {
-	if err := nodestatus.CheckSpace(admin.Statuses(ctx, n.URLs())...); err != nil {
+// checkSpace returns an error if nodes reject records until the user gives them space. The waits of a network accept such
+// nodes, because the user raises storage.size while they run.
+func checkSpace(ctx context.Context, urls []string) error {
+	if err := nodestatus.CheckSpace(admin.Statuses(ctx, urls)...); err != nil {
 		return fmt.Errorf("the network is not ready: %w", err)
+	}
+	return nil
+}
+
+// confirmSpace is checkSpace for a command that has done its work, and leaves the nodes running. Its error has exit code 3.
+func confirmSpace(ctx context.Context, urls []string) error {
+	if err := checkSpace(ctx, urls); err != nil {
+		return usage.Unknown(err)
 	}
 	return nil
 }

@@ -60,6 +60,12 @@ func TestUpDoesNotCallAFullNetworkReady(t *testing.T) {
 		posnet.DownAtCleanup(t)
 		expectLackOfSpace(t, posnet.Run(t.Context(), strings.Fields(upOnFreePorts+"--detach")...), usage.ExitUnknown)
 
+		posnet.MustRun(t, "checkpoint", "save", "full")
+		expectLackOfSpace(t, posnet.Run(t.Context(), "revert", "full"), usage.ExitUnknown)
+
+		posnet.MustRun(t, "stop", "alice")
+		expectLackOfSpace(t, posnet.Run(t.Context(), "start", "alice"), usage.ExitUnknown)
+
 		// The network keeps running for the remedy.
 		posnet.MustRun(t, "set", "storage: {size: 1Gi}")
 		posnet.MustRun(t, "status")
