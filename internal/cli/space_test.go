@@ -1,11 +1,17 @@
 package cli
 
 import (
+	"bufio"
+	"context"
+	"errors"
 	"fmt"
+	"io"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/inprocess"
 )
 
@@ -32,4 +38,39 @@ func TestCommandsFailAtNodeWithoutSpace(t *testing.T) {
 
 	inprocess.LimitStorage(inprocess.SizeWithRoom, full)
 	must(t, run(full, "status"))
+}
+
+func TestLoadNamesTheRemedyWhileItRuns(t *testing.T) {
+	t.Parallel()
+
+	n := startNetwork(t, "pool.size >= 1")
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+
+	messages, errs := io.Pipe()
+	root := newRoot("v1")
+	root.SetArgs([]string{"load", "--rate=10", "--for=10m", "--url", n.Nodes[0].Addresses().API})
+	root.SetOut(io.Discard)
+	root.SetErr(errs)
+	go func() { errs.CloseWithError(execute(ctx, root)) }()
+
+	await.NoError(t, "the load has begun", func() error {
+		if s, _ := n.Nodes[0].Backend().Status(t.Context()); s.Height == 0 {
+			return errors.New("the chain has no block")
+		}
+		return nil
+	})
+	time.AfterFunc(await.Timeout, interrupt)
+	inprocess.LimitStorage(inprocess.SizeWithoutRecords, n.Nodes[0])
+
+	lines := bufio.NewScanner(messages)
+	for !strings.Contains(lines.Text(), "storage.size") {
+		if !lines.Scan() {
+			t.Fatalf("the load has ended without a warning: %v", lines.Err())
+		}
+	}
+
+	inprocess.LimitStorage(inprocess.SizeWithRoom, n.Nodes[0])
+	interrupt()
+	_, _ = io.Copy(io.Discard, messages) // until the command has ended
 }

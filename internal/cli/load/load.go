@@ -10,6 +10,7 @@ import (
 	"io/fs"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -21,6 +22,7 @@ import (
 	"github.com/posnet/posnet/internal/cli/wallet"
 	"github.com/posnet/posnet/internal/nettest/loadgen"
 	"github.com/posnet/posnet/node/health/nodestatus"
+	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
 
@@ -44,11 +46,13 @@ type flags struct {
 	duration time.Duration
 	from     string
 	output   output.Format[report]
+
+	nodeStatus atomic.Pointer[message.Status] // the latest one during the load
 }
 
 // New returns the command load.
 func New(node endpoint.Endpoint) *cobra.Command {
-	f := flags{node: node}
+	f := &flags{node: node}
 	cmd := &cobra.Command{
 		Use:   "load",
 		Short: "Send transfers at a constant rate, and check that none is lost",
@@ -111,12 +115,13 @@ func (f *flags) run(cmd *cobra.Command) error {
 	}
 
 	c.KeepNetwork()
+	f.nodeStatus.Store(new(c.Node))
 	nodes := loadgen.Options{Nodes: []string{c.URL}, Fallbacks: c.URLs} // completeBlocks changes c
 
 	background, stop := context.WithCancel(ctx)
 	defer stop()
 	var wg sync.WaitGroup
-	wg.Go(func() { completeBlocks(background, c) })
+	wg.Go(func() { completeBlocks(background, c, func(s message.Status) { f.nodeStatus.Store(&s) }) })
 	stats, err := f.fundAndLoad(ctx, nodes, errs)
 	stop()
 	wg.Wait()
@@ -215,7 +220,14 @@ func (f *flags) load(ctx context.Context, options loadgen.Options, keys []types.
 	options.InFlight = max(1, (f.rate*loadSeconds+accounts-1)/accounts) // of each account
 
 	var meter rateMeter
+	var hasWarned bool
 	return loadgen.Run(ctx, options, f.duration, func(s loadgen.Stats) {
+		// The load continues, and its refund succeeds, if the user gives the node space in time.
+		if err := nodestatus.CheckSpace(f.nodeStatus.Load()); err != nil && !hasWarned {
+			hasWarned = true
+			line.Print("Warning: %v", err)
+		}
+
 		line.Update("%v  %.0f of %d records/s  latency %v, p99 %v  %d in flight  %d rejections", s.Duration().Round(time.Second),
 			meter.update(s.Duration(), float64(s.Sent-s.InFlight)), f.rate, latency(s, 50), latency(s, 99), s.InFlight, s.Rejected)
 	})
@@ -238,12 +250,17 @@ func checkNode(ctx context.Context, c *client.Client) error {
 }
 
 // completeBlocks mints tokens while records wait, one per RetryDelay. Otherwise the last records would
-// wait forever where a rule requires several, such as pool.size >= 3.
-func completeBlocks(ctx context.Context, c *endpoint.Connection) {
+// wait forever where a rule requires several, such as pool.size >= 3. It passes each status that it reads to onStatus.
+func completeBlocks(ctx context.Context, c *endpoint.Connection, onStatus func(message.Status)) {
 	receiver := types.KeyedAccount(types.GenerateKey().Public())
 	for c.Reconnect(ctx) == nil {
 		status, err := c.Status(ctx)
-		if err == nil && status.PoolSize > 0 && status.Params.Faucet && !nodestatus.IsBlocked(status) {
+		if err != nil {
+			continue
+		}
+		onStatus(status)
+
+		if status.PoolSize > 0 && status.Params.Faucet && !nodestatus.IsBlocked(status) {
 			_ = c.Merge(ctx, client.Mint(receiver, 1)) // repeated with the next iteration
 		}
 	}
