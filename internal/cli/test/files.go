@@ -30,7 +30,7 @@ func LoadFiles(paths []string) (*manifest.Objects, error) {
 	}
 
 	if i := slices.IndexFunc(paths, objects.IsEmptyFile); i >= 0 {
-		return nil, fmt.Errorf("%s contains no objects: write a test or a network into it, or omit its -f", document.Name(paths[i]))
+		return nil, fmt.Errorf("%s contains no objects: write a test or a network into it", document.Name(paths[i]))
 	}
 	return objects, nil
 }
