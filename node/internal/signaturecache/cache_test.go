@@ -61,6 +61,42 @@ func TestSignatures(t *testing.T) {
 	}
 }
 
+// The first verification adds a valid record, which must not make a similar one valid.
+func TestRecords(t *testing.T) {
+	signaturecache.Enable()
+
+	verifier := types.RecordVerifier{Network: types.Hash{1}, Authority: alice.Public()}
+	valid := (&types.Record{Type: types.StakeChange, Name: "bob", Stake: 5}).Sign(verifier.Network, alice)
+	forged := *valid
+	forged.Stake++
+	forged.Finalize()
+
+	unfinalized := &types.Record{Type: valid.Type, Name: valid.Name, Stake: valid.Stake, Signature: valid.Signature}
+	forgedUnfinalized := &types.Record{Type: valid.Type, Name: valid.Name, Stake: forged.Stake, Signature: valid.Signature}
+
+	cases := []struct {
+		verifier types.RecordVerifier
+		record   *types.Record
+		isValid  bool
+	}{
+		{verifier, valid, true},
+		{verifier, &forged, false},
+		{verifier, unfinalized, true},
+		{verifier, forgedUnfinalized, false},
+		{types.RecordVerifier{Network: types.Hash{2}, Authority: alice.Public()}, valid, false},
+		{types.RecordVerifier{Network: verifier.Network, Authority: bob.Public()}, valid, false},
+	}
+	for i, c := range slices.Concat(cases, cases) {
+		if _, errs := c.verifier.Verify([]*types.Record{c.record}); (errs[0] == nil) != c.isValid {
+			t.Errorf("case %d: got %v", i, errs[0])
+		}
+	}
+
+	if !signaturecache.ContainsRecord(alice.Public(), verifier.Network, valid.ID()) {
+		t.Error("a verified record is not in the cache")
+	}
+}
+
 func TestProofs(t *testing.T) {
 	signaturecache.Enable()
 
