@@ -18,6 +18,7 @@
 //   - A node that is locked on a block prevotes another one only after a newer quorum for it.
 //   - The time of a block is at most the allowed drift ahead of the latest honest clock.
 //   - After the end of all faults, every honest node commits blocks.
+//   - No node modifies a record, vote or proposal that it has received: the receivers of a broadcast share it.
 //
 // In networks of whole nodes, clients send transfers and follow each of them. Half of the clients rely on the node
 // that accepted their record, for as long as it runs. In addition:
@@ -49,6 +50,8 @@
 //
 // Whole nodes sign with Ed25519. A signature or VRF proof that the same process has made is looked up instead of
 // verified. Any other, such as one that an adversary has damaged, is verified as in a real node.
+// A broadcast is decoded once for all its receivers. Each node still admits and executes records, hashes its state, and
+// stores its blocks by itself.
 //
 // # Liveness
 //

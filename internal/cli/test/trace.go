@@ -50,10 +50,13 @@ func (d simulatorDriver) trace(ctx context.Context, c testCase, seed uint64, r *
 	})
 }
 
+// traceBufferBytes saves most system calls. A hundred validators log megabytes per virtual second.
+const traceBufferBytes = 64 << 10
+
 // runTraced runs a simulation, and writes its trace to out. The trace is buffered, because it has a line for each message.
 // It is flushed even after a panic, which its last lines explain.
 func runTraced(ctx context.Context, o simnet.Options, out io.Writer) (err error) {
-	trace := bufio.NewWriter(out)
+	trace := bufio.NewWriterSize(out, traceBufferBytes)
 	defer func() { err = errors.Join(err, trace.Flush()) }() // Flush also returns the error of an earlier write
 
 	o.Trace = trace

@@ -1,0 +1,36 @@
+package sim
+
+import (
+	"bytes"
+
+	"github.com/posnet/posnet/node/p2p"
+)
+
+// parcel is a message in the network. All receivers of a broadcast get the same one, so that it is encoded, decoded and
+// described once instead of once for each node.
+type parcel struct {
+	message     any
+	isBroadcast bool
+
+	// The first receiver that needs one of these sets it.
+	description string
+	kind        p2p.Kind
+	payload     *p2p.Payload
+}
+
+// describe returns the message as the trace shows it.
+func (p *parcel) describe() string {
+	if p.description == "" {
+		p.description = describe(p.message)
+	}
+	return p.description
+}
+
+// open returns the message as it is on the wire.
+func (p *parcel) open() (p2p.Kind, *p2p.Payload) {
+	if p.payload == nil {
+		m := newRawMessage(p.message)
+		p.kind, p.payload = m.kind, &p2p.Payload{Bytes: bytes.Clone(m.bytes)} // the sender may reuse its buffer
+	}
+	return p.kind, p.payload
+}
