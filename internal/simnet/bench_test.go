@@ -2,6 +2,7 @@ package simnet
 
 import (
 	"fmt"
+	"io"
 	"testing"
 	"time"
 
@@ -68,5 +69,21 @@ func BenchmarkValidators(b *testing.B) {
 				}
 			}
 		})
+	}
+}
+
+// BenchmarkLarge simulates ten seconds of a hundred validators under load.
+func BenchmarkLarge(b *testing.B) {
+	objects, err := manifest.LoadObjects([]string{"testdata/large.yaml"})
+	if err != nil {
+		b.Fatal(err)
+	}
+
+	b.ReportAllocs()
+	for seed := uint64(1); b.Loop(); seed++ {
+		o := Options{Network: objects.Networks[0], Test: objects.Tests[0].DeepCopy(), Seed: seed, Trace: io.Discard}
+		if err := Run(b.Context(), o); err != nil || o.Test.Status.Verdict != v1alpha1.VerdictPassed {
+			b.Fatal(err, o.Test.Status.Verdict)
+		}
 	}
 }
