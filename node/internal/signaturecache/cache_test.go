@@ -97,6 +97,25 @@ func TestRecords(t *testing.T) {
 	}
 }
 
+// A known record is left out of the batch, so the others have different indexes there. A forged one must stay invalid.
+func TestForgedRecordAmongValidOnes(t *testing.T) {
+	signaturecache.Enable()
+
+	verifier := types.RecordVerifier{Network: types.Hash{3}, Authority: alice.Public()}
+	signedBy := func(key types.PrivateKey, name string) *types.Record {
+		return (&types.Record{Type: types.StakeChange, Name: name, Stake: 5}).Sign(verifier.Network, key)
+	}
+	known, forged, unknown := signedBy(alice, "known"), signedBy(bob, "forged"), signedBy(alice, "unknown")
+	verifier.Verify([]*types.Record{known})
+
+	for node := range 2 {
+		_, errs := verifier.Verify([]*types.Record{known, forged, unknown})
+		if errs[0] != nil || errs[1] == nil || errs[2] != nil {
+			t.Errorf("node %d: got %v, want an error only for the second record", node, errs)
+		}
+	}
+}
+
 func TestProofs(t *testing.T) {
 	signaturecache.Enable()
 

@@ -149,3 +149,25 @@ func TestIgnoreGossip(t *testing.T) {
 		}
 	})
 }
+
+func TestGossipIsIgnoredForEachPeerSeparately(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		tracker := NewTracker(clock.System{})
+		check := func(moment string, want [2]bool) {
+			t.Helper()
+			if got := [2]bool{tracker.IsGossipIgnored(key(1)), tracker.IsGossipIgnored(key(2))}; got != want {
+				t.Errorf("%s: got %v, want %v", moment, got, want)
+			}
+		}
+
+		tracker.IgnoreGossip(key(1))
+		time.Sleep(gossipIgnoreDuration / 2)
+		check("in the first period", [2]bool{true, false})
+
+		tracker.IgnoreGossip(key(2))
+		check("in both periods", [2]bool{true, true})
+
+		time.Sleep(gossipIgnoreDuration / 2)
+		check("in the second period", [2]bool{false, true})
+	})
+}
