@@ -86,6 +86,12 @@ func (n *network) run(
 		if err != nil && status.Verdict == "" {
 			nettest.Abort(status, n.now(), err.Error())
 		}
+		if status.Verdict != "" {
+			if err := n.CheckShared(); err != nil {
+				nettest.Abort(status, n.now(), err.Error())
+			}
+		}
+
 		if o.OnUpdate != nil {
 			o.OnUpdate(status)
 		}

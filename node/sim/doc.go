@@ -18,12 +18,12 @@
 //   - A node that is locked on a block prevotes another one only after a newer quorum for it.
 //   - The time of a block is at most the allowed drift ahead of the latest honest clock.
 //   - After the end of all faults, every honest node commits blocks.
-//   - No node modifies a record, vote or proposal that it has received: the receivers of a broadcast share it.
 //
 // In networks of whole nodes, clients send transfers and follow each of them. Half of the clients rely on the node
 // that accepted their record, for as long as it runs. In addition:
 //
 //   - Each accepted record is in exactly one block, or reported as dropped with a reason.
+//   - No node modifies a record, vote or proposal that it has received: the receivers of a broadcast share it.
 //   - All balances follow from the blocks, and their sum is the number of minted tokens.
 //   - The double-sign state and the state on disk do not grow with the traffic.
 //   - Each node has the events of the blocks that it has executed, and all nodes report the same ones.

@@ -30,7 +30,7 @@ func (p *parcel) describe() string {
 func (p *parcel) open() (p2p.Kind, *p2p.Payload) {
 	if p.payload == nil {
 		m := newRawMessage(p.message)
-		p.kind, p.payload = m.kind, &p2p.Payload{Bytes: bytes.Clone(m.bytes)} // the sender may reuse its buffer
+		p.kind, p.payload = m.kind, &p2p.Payload{Bytes: bytes.Clone(m.bytes)} // the trace and the checks need the original
 	}
 	return p.kind, p.payload
 }

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"math"
@@ -52,6 +53,7 @@ func Run(s *Scenario, trace io.Writer) Result {
 	if w.failure == nil {
 		w.checkEnd()
 	}
+	w.failure = cmp.Or(w.shared.findChange(), w.failure)
 	if w.failure != nil {
 		w.log("FAILED: " + w.failure.Error())
 	}

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -13,21 +14,44 @@ import (
 // The receivers of a broadcast share its decoded records, or its vote or proposal. The stock node never modifies those. A changed
 // rule that does would modify them for all nodes, and the run would show something that no real network does.
 //
-// So the simulator encodes the shared values again, and compares them with their originals. It does so once in an interval, and
-// before it reports any other failure, which may be a consequence. A value is forgotten after the first check that follows its block.
+// So the simulator encodes each shared value again, and compares it with the original: once after its block, when no node uses it any
+// more, and otherwise at the end of the run. A change replaces any other result, which may be its consequence.
 
-// sharedCheckInterval keeps the cost of a long queue of records small.
+// sharedCheckInterval is the time between two searches for the values whose block is committed.
 const sharedCheckInterval = time.Second
 
-// sharedValues are those that nodes may still use. They are in slices, so that a seed always reports the same one.
+// sharedValues are those that nodes may still use. They are in a slice, so that a seed always reports the same one.
 type sharedValues struct {
-	records  []*types.Record
-	messages []sharedMessage
-
-	// ids are those of records. Nodes repeat their gossip while a chain is halted, and most receivers keep the first copy.
-	ids map[types.Hash]bool
-
+	values    []sharedValue
 	checkedAt time.Duration
+}
+
+type sharedValue interface {
+	// findChange returns an error if a node has modified the value.
+	findChange() error
+	// isDone reports whether the chain is past the value.
+	isDone(*reference) bool
+}
+
+func changedInPlace(value string) error {
+	return fmt.Errorf("a node has modified the %s in place, but the simulated nodes share it: let your rule change a copy instead", value)
+}
+
+type sharedRecord struct {
+	decoded *types.Record
+	id      types.Hash // a rule can finalize the record again
+}
+
+func (r sharedRecord) findChange() error {
+	if encodedAgain := new(*r.decoded).Finalize(); encodedAgain.ID() != r.id { // Raw would not do, because Data points into it
+		return changedInPlace("record " + r.id.Short())
+	}
+	return nil
+}
+
+func (r sharedRecord) isDone(chain *reference) bool {
+	_, isCommitted := chain.records[r.id]
+	return isCommitted
 }
 
 // sharedMessage is a proposal, vote, candidate or pass.
@@ -36,61 +60,55 @@ type sharedMessage struct {
 	original any // the sender's copy
 }
 
+func (m sharedMessage) findChange() error {
+	if _, got := engine.EncodeMessage(m.decoded); !bytes.Equal(got, newRawMessage(m.original).bytes) {
+		return changedInPlace(describe(m.original))
+	}
+	return nil
+}
+
+func (m sharedMessage) isDone(chain *reference) bool {
+	height, _, _ := m.decoded.Signed()
+	return height <= chain.height()
+}
+
 // add takes the value that the first receiver has decoded from a message.
 func (s *sharedValues) add(decoded, original any) {
 	switch decoded := decoded.(type) {
 	case types.SignedMessage:
-		s.messages = append(s.messages, sharedMessage{decoded, original})
+		s.values = append(s.values, sharedMessage{decoded, original})
 	case []*types.Record:
 		for _, r := range decoded {
-			if !s.ids[r.ID()] {
-				s.ids[r.ID()] = true
-				s.records = append(s.records, r)
-			}
+			s.values = append(s.values, sharedRecord{r, r.ID()})
 		}
 	}
 }
 
-// findChange returns an error if a node has modified a value.
+// findChange checks all values that are left.
 func (s *sharedValues) findChange() error {
-	const format = "a node has modified %s in place, but the simulated nodes share it: let your rule change a copy instead"
-
-	for _, r := range s.records {
-		if encodedAgain := new(*r).Finalize(); encodedAgain.ID() != r.ID() { // Raw would not do, because Data points into it
-			return fmt.Errorf(format, "the record "+r.ID().Short())
-		}
-	}
-
-	for _, m := range s.messages {
-		_, got := engine.EncodeMessage(m.decoded)
-		if !bytes.Equal(got, newRawMessage(m.original).bytes) {
-			return fmt.Errorf(format, "the "+describe(m.original))
+	for _, v := range s.values {
+		if err := v.findChange(); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
-// checkShared makes the periodic check, if it is due.
-func (w *Simulation) checkShared() {
+// forgetShared checks and removes the values that are done, if it is time for that. A changed one stays, and ends the run.
+func (w *Simulation) forgetShared() {
 	s := &w.shared
-	if w.reference == nil || w.now-s.checkedAt < sharedCheckInterval {
+	if w.now-s.checkedAt < sharedCheckInterval {
 		return
 	}
 	s.checkedAt = w.now
 
-	if w.failure == nil {
-		w.failure = s.findChange()
-	}
-
-	s.records = slices.DeleteFunc(s.records, func(r *types.Record) bool {
-		_, isCommitted := w.reference.records[r.ID()]
-		if isCommitted {
-			delete(s.ids, r.ID())
+	s.values = slices.DeleteFunc(s.values, func(v sharedValue) bool {
+		if !v.isDone(w.reference) {
+			return false
 		}
-		return isCommitted
-	})
-	s.messages = slices.DeleteFunc(s.messages, func(m sharedMessage) bool {
-		height, _, _ := m.decoded.Signed()
-		return height <= w.reference.height()
+
+		err := v.findChange()
+		w.failure = cmp.Or(w.failure, err)
+		return err == nil
 	})
 }

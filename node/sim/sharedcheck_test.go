@@ -1,7 +1,7 @@
 package sim
 
 import (
-	"strings"
+	"slices"
 	"testing"
 	"time"
 
@@ -36,7 +36,8 @@ func awaitShared[M types.SignedMessage](t *testing.T, n *Network) M {
 	t.Helper()
 
 	for range 10_000 {
-		for _, shared := range n.w.shared.messages {
+		for _, value := range n.w.shared.values {
+			shared, _ := value.(sharedMessage)
 			if m, ok := shared.decoded.(M); ok {
 				return m
 			}
@@ -48,21 +49,29 @@ func awaitShared[M types.SignedMessage](t *testing.T, n *Network) M {
 	panic("unreachable")
 }
 
-func TestChangeInPlaceIsNamed(t *testing.T) {
+func TestChangeInPlaceIsFound(t *testing.T) {
 	for name, modify := range map[string]func(*testing.T, *Network){
 		"an amount":  func(t *testing.T, n *Network) { gossipMint(t, n).Amount-- },
 		"a vote":     func(t *testing.T, n *Network) { awaitShared[*types.Vote](t, n).Round++ },
 		"a proposal": func(t *testing.T, n *Network) { awaitShared[*types.Proposal](t, n).Round++ },
-		"before a consequence": func(t *testing.T, n *Network) {
-			gossipMint(t, n).Amount--
-			n.w.fail("the chain has forked")
+		"an amount and the id": func(t *testing.T, n *Network) {
+			mint := gossipMint(t, n)
+			mint.Amount--
+			mint.Finalize()
 		},
 	} {
 		n := newTestNetwork(t, 1, nil)
 		modify(t, n)
+		if n.CheckShared() == nil {
+			t.Errorf("%s: the change is not found at once", name)
+		}
 
-		if err := n.Advance(2 * sharedCheckInterval); err == nil || !strings.Contains(err.Error(), "in place") {
-			t.Errorf("%s: got %v", name, err)
+		// The chain may get past the value.
+		n.Start(2)
+		n.Start(3)
+		_ = n.Advance(10 * time.Second)
+		if n.CheckShared() == nil {
+			t.Errorf("%s: the change is forgotten", name)
 		}
 	}
 }
@@ -77,7 +86,7 @@ func TestChangeOfDataIsFound(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	shared := sharedValues{ids: map[types.Hash]bool{}}
+	var shared sharedValues
 	shared.add([]*types.Record{received}, nil)
 
 	if err := shared.findChange(); err != nil {
@@ -97,7 +106,8 @@ func TestSharedValuesAreForgotten(t *testing.T) {
 	n.advance(t, 30*time.Second)
 
 	const messagesOfTwoHeights = 2 * 4 * 4
-	if s := n.w.shared; len(s.records)+len(s.ids) > 0 || len(s.messages) > messagesOfTwoHeights {
-		t.Errorf("%d records, %d ids and %d messages remain", len(s.records), len(s.ids), len(s.messages))
+	isRecord := func(v sharedValue) bool { _, ok := v.(sharedRecord); return ok }
+	if left := n.w.shared.values; slices.ContainsFunc(left, isRecord) || len(left) > messagesOfTwoHeights {
+		t.Errorf("%d values remain: %v", len(left), left)
 	}
 }
