@@ -11,7 +11,8 @@ type Ledger struct {
 	// +kubebuilder:default=false
 	OpenAccounts bool `json:"openAccounts,omitempty"`
 
-	// blockReward is the number of tokens minted for the winner of each block.
+	// blockReward is the number of tokens minted for the winner of a block. With staking, only a block whose winner
+	// was drawn first, for round 0, earns it.
 	// +optional
 	// +kubebuilder:default=1
 	// +kubebuilder:validation:Minimum=0

@@ -57,6 +57,10 @@ type TestedNode struct {
 	// name of the node.
 	Name string `json:"name"`
 
+	// replicaOf is the name of its entry in spec.validators, if that differs from its own.
+	// +optional
+	ReplicaOf string `json:"replicaOf,omitempty"`
+
 	// stake on the chain.
 	// +optional
 	Stake int64 `json:"stake"`

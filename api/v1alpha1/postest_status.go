@@ -158,6 +158,11 @@ type TestStepStatus struct {
 	// +optional
 	MaxBlockTime metav1.Duration `json:"maxBlockTime,omitzero"`
 
+	// finality is the time from the header of a block to its first commit. It is absent if no node has reported the
+	// commit of a block that counts.
+	// +optional
+	Finality *TestFinality `json:"finality,omitempty"`
+
 	// stake is the effective stake of each node at the end of the step, or now while it runs.
 	// +optional
 	// +mapType=atomic
@@ -209,6 +214,29 @@ type TestStepStatus struct {
 	// +optional
 	// +listType=atomic
 	LatencyByRegion []TestRegionLatency `json:"latencyByRegion,omitempty"`
+}
+
+// TestFinality describes how long the blocks of a step took from the time in their headers to their first commit at any node.
+type TestFinality struct {
+	// blocks is the number of blocks whose commit a node has reported.
+	// +optional
+	Blocks int64 `json:"blocks,omitempty"`
+
+	// p50 is the median of these times.
+	// +optional
+	P50 metav1.Duration `json:"p50,omitzero"`
+
+	// p99 is their 99th percentile.
+	// +optional
+	P99 metav1.Duration `json:"p99,omitzero"`
+
+	// clocksDiffer is true if a node has reported a commit before the time in the block's header. The step then has no percentiles.
+	// +optional
+	ClocksDiffer bool `json:"clocksDiffer,omitempty"`
+
+	// histogram has the encoded times. It is removed at the end of the step.
+	// +optional
+	Histogram []byte `json:"histogram,omitempty"`
 }
 
 // TestRegionLatency is the latency of the load as a client of a region's nodes sees it. It lasts from when a transfer

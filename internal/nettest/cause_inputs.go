@@ -70,12 +70,17 @@ func (e explainer) expressionFacts(r result, isAlways bool) (facts []string) {
 func (e explainer) decisiveInputs(r result, isAlways bool) []inputHistory {
 	var changed, constant []inputHistory
 	for _, input := range expression.DecisiveInputs(r.expression, r.known) {
+		subject := input.Key
+		if input.Variable == WonByEntry { // the facts about its first replica would not describe an entry
+			subject = ""
+		}
+
 		switch h := inputLog(e).find(input, r.span); {
 		case h == nil:
 		case h.Changes > 0:
-			changed = append(changed, inputHistory{h, input.Key})
+			changed = append(changed, inputHistory{h, subject})
 		default:
-			constant = append(constant, inputHistory{h, input.Key})
+			constant = append(constant, inputHistory{h, subject})
 		}
 	}
 	slices.SortStableFunc(changed, func(a, b inputHistory) int { return b.Time.Compare(a.Time.Time) })

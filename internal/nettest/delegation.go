@@ -57,6 +57,11 @@ type Block struct {
 	Winner string   // the name of a validator; empty: a guest
 	Missed []string // the validators whose count of missed heights it has raised
 
+	// Finality lasts from the time in its header to the earliest commit that a node has reported. Unlike Time, it is never
+	// adjusted or estimated. So it is negative if the clocks of two nodes differ by more.
+	Finality    time.Duration
+	HasFinality bool // a node has reported its commit
+
 	Events    []message.ChainEvent
 	HasEvents bool // the node knows the events, so none means that nothing happened
 }

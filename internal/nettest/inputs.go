@@ -14,7 +14,9 @@ import (
 const maxInputs = 64
 
 // spanVariables count from the start of a step, or from that of the test in spec.always. So do those of the load.
-var spanVariables = []string{"blocks", "maxBlockTime", "maxRound", "failedRounds", "won", "missed"}
+var spanVariables = []string{
+	"blocks", "blockTime", "maxBlockTime", "finality.p50", "finality.p99", "maxRound", "failedRounds", "won", WonByEntry, "missed",
+}
 
 func isSpanVariable(name string) bool {
 	return slices.Contains(spanVariables, name) || strings.HasPrefix(name, loadPrefix)

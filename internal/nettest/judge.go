@@ -96,7 +96,7 @@ func (j *judge) findGap(changes []change) outcome {
 
 func (j *judge) watchesPause() bool {
 	return slices.ContainsFunc(j.test.expressions(j.current), func(e *expression.Expression) bool {
-		return uses(e, "maxBlockTime")
+		return uses(e, "maxBlockTime", "blockTime")
 	})
 }
 

@@ -7,7 +7,9 @@ import (
 )
 
 // blockVariables are prefixes of the variables that follow from the blocks of the history.
-var blockVariables = []string{"height", "blocks", "won", "missed", "stake", "largestStake", "jailed", "banned", "burned", "slashed"}
+var blockVariables = []string{
+	"height", "blocks", "blockTime", "finality.", "won", "missed", "stake", "largestStake", "jailed", "banned", "burned", "slashed",
+}
 
 // ledgerState lets an expression read one height. A driver reads accounts and pools at the newest block of a node, so
 // the history of an observation ends with that block.

@@ -25,7 +25,7 @@ const ownLoad = "the test's own load"
 const redialTime = 2 * time.Second
 
 // loadedVariables are prefixes of the variables that a missing load can change. Builder rules can wait for records.
-var loadedVariables = []string{loadPrefix, "pool", "height", "blocks", "maxBlockTime", "won"}
+var loadedVariables = []string{loadPrefix, "pool", "height", "blocks", "blockTime", "maxBlockTime", "finality.", "won"}
 
 // loadMeter assigns the transfers of the load to the steps.
 type loadMeter struct{ *view }

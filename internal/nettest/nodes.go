@@ -27,9 +27,15 @@ type nodeTable struct{ *view }
 
 // update updates the table. Removed nodes stay in it, so that expressions can name them.
 func (t nodeTable) update() {
-	names := topology.ValidatorNames(&t.Network.Spec)
-	for _, name := range names {
-		t.row(name)
+	var names []string
+	for _, v := range topology.Validators(&t.Network.Spec) {
+		names = append(names, v.Name)
+
+		n := t.row(v.Name)
+		n.ReplicaOf = ""
+		if v.Entry != v.Name {
+			n.ReplicaOf = v.Entry
+		}
 	}
 	if len(t.status.Steps) > 0 {
 		t.observeCatchUp()

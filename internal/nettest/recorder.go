@@ -116,6 +116,9 @@ func (r *recorder) applyBlock(b *Block) {
 		for _, name := range b.Missed {
 			addTurn(&s.Missed, name)
 		}
+		if b.HasFinality {
+			addFinality(s, b.Finality)
+		}
 	}
 	commitMeter{r.view}.count(&r.sample)
 }

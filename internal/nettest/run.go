@@ -177,6 +177,7 @@ func (r *run) finishStep(verdict v1alpha1.Verdict, message string) {
 	s.Verdict = verdict
 	s.Message = printable.Truncate(message, maxMessageBytes)
 	s.EndTime = cmp.Or(s.EndTime, r.now())
+	closeFinality(s)
 
 	switch {
 	case verdict != v1alpha1.VerdictPassed:
@@ -204,6 +205,7 @@ func (r *run) finish(verdict v1alpha1.Verdict, message string) {
 		seen.Inputs = nil
 		seen.Record = nil
 		seen.Nonces = nil
+		closeFinality(seen.Overall)
 	}
 }
 

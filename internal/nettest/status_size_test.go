@@ -85,12 +85,20 @@ func lengthen(status *v1alpha1.PosTestStatus) {
 	for i := range status.Steps {
 		s := &status.Steps[i]
 		s.Won, s.Missed = turns, turns
+		s.Finality = &v1alpha1.TestFinality{Blocks: 99_999_999, P50: latency, P99: latency}
 
 		for j, l := range s.LatencyByRegion {
 			s.LatencyByRegion[j] = v1alpha1.TestRegionLatency{
 				Region: l.Region, Committed: 99_999_999, P50: latency, P99: latency, P50IsLowerBound: true, P99IsLowerBound: true,
 			}
 		}
+	}
+
+	const histogramBytes = 2 * 3000 // of the current step and of spec.always, each with 1000 full buckets
+	status.Steps[1].Finality.Histogram = make([]byte, histogramBytes)
+
+	for i := range status.Nodes {
+		status.Nodes[i].ReplicaOf = names[i]
 	}
 
 	for i := range status.Timeline {

@@ -56,7 +56,7 @@ func (t *Test) CheckNetwork(network *v1alpha1.PosNetworkSpec) (err error) {
 
 	nodes := topology.Validators(network)
 	rolledOut := nodes // until an edit is known to be complete, the chain can have the stakes from before
-	everKnown := topology.ValidatorNames(network)
+	everKnown := slices.Clone(nodes)
 	var equivocators []string
 	for i := range t.steps {
 		s := &t.steps[i]
@@ -65,7 +65,7 @@ func (t *Test) CheckNetwork(network *v1alpha1.PosNetworkSpec) (err error) {
 				return fmt.Errorf("step %q: apply: %w", s.Name, err)
 			}
 			nodes = topology.Validators(network)
-			everKnown = append(everKnown, topology.ValidatorNames(network)...)
+			everKnown = append(everKnown, nodes...)
 		}
 
 		names := topology.ValidatorNames(network)
@@ -101,9 +101,14 @@ func (t *Test) CheckNetwork(network *v1alpha1.PosNetworkSpec) (err error) {
 	return nil
 }
 
-// validateNames checks the nodes that a step names.
-func (t *Test) validateNames(s *step, current, everKnown []string) error {
-	if err := validateHyphens(s.expressions(), everKnown); err != nil {
+// validateNames checks the nodes that a step names. everNodes are all that the network has had so far.
+func (t *Test) validateNames(s *step, current []string, everNodes []topology.Validator) error {
+	var everKnown []string
+	for _, n := range everNodes {
+		everKnown = append(everKnown, n.Name)
+	}
+
+	if err := cmp.Or(validateHyphens(s.expressions(), everKnown), validateEntries(s.expressions(), everNodes)); err != nil {
 		return err
 	}
 	if name, isFound := s.findUnknownName(current, everKnown); isFound {

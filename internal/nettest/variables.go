@@ -23,15 +23,18 @@ var expressions = expression.New("expression", "blocks >= 5 && lag == 0",
 	"an expression is a CEL condition or measure without macros. It can use the ints height, blocks, lag, maxRound, failedRounds, "+
 		"pool, equivocations, load.sent, load.committed and load.rejected, "+
 		"the doubles onlineStake, largestStake, load.perSecond and load.slowdown, "+
-		"the durations maxBlockTime, load.p50 and load.p99, which are compared with values such as duration('10s'), "+
+		"the durations blockTime, maxBlockTime, finality.p50, finality.p99, load.p50 and load.p99, "+
+		"which are compared with values such as duration('10s'), "+
 		"the bool fair, and won, missed, restarts, heights and stake, which have a number per node, as in won.alice >= 1. "+
-		"balance has one per dev account. With staking, there are also the int burned; jailed, banned, ownStake, "+
+		"wonByEntry has one per entry of spec.validators, and balance one per dev account. "+
+		"With staking, there are also the int burned; jailed, banned, ownStake, "+
 		"rewards and slashed per node; and delegated and unbonding per dev account",
 	map[string]*cel.Type{
 		"height": cel.IntType, "blocks": cel.IntType, "lag": cel.IntType, "equivocations": cel.IntType,
 		"maxRound": cel.IntType, "failedRounds": cel.IntType, "pool": cel.IntType,
 		"onlineStake": cel.DoubleType, "largestStake": cel.DoubleType, "maxBlockTime": cel.DurationType, "fair": cel.BoolType,
 		"won": perNode, "missed": perNode, "restarts": perNode, "heights": perNode, "stake": perNode,
+		"blockTime": cel.DurationType, "finality.p50": cel.DurationType, "finality.p99": cel.DurationType, WonByEntry: perNode,
 		"burned": cel.IntType, "jailed": flagPerNode, "banned": flagPerNode,
 		"ownStake": perNode, "rewards": perNode, "slashed": perNode,
 		"balance": perNode, "delegated": perNode, "unbonding": perNode,
@@ -74,7 +77,15 @@ func (v variables) of(s *v1alpha1.TestStepStatus, isPolled bool) values {
 	known["maxRound"] = s.MaxRound
 	known["failedRounds"] = s.FailedRounds
 	known["won"] = v.entries(s.Won)
+	known[WonByEntry] = sumByEntry(v.status.Nodes, s.Won)
 	known["missed"] = v.entries(s.Missed)
+
+	if mean, isKnown := MeanBlockTime(s); isKnown {
+		known["blockTime"] = mean
+	}
+	if p50, p99, isKnown := Finality(s); isKnown {
+		known["finality.p50"], known["finality.p99"] = p50, p99
+	}
 
 	if isPolled || v.hasExit {
 		known["onlineStake"] = v.onlineStake()

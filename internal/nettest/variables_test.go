@@ -66,7 +66,7 @@ func TestVariablesHaveTheValuesOfTheManual(t *testing.T) {
 }
 
 func TestVariablesAreMissingRatherThanOutdated(t *testing.T) {
-	const counters = "blocks failedRounds height maxBlockTime maxRound missed "
+	const counters = "blockTime blocks failedRounds height maxBlockTime maxRound missed "
 	edited := func(steps string) viewFixture { return viewOf(steps).requested().edited() }
 	const edit = "{apply: {image: x}, stop: [dave]}"
 
@@ -76,10 +76,10 @@ func TestVariablesAreMissingRatherThanOutdated(t *testing.T) {
 		hasEvents bool
 		want      string
 	}{
-		{"between polls", viewOf("").staking(), false, counters + "won"},
-		{"with events", viewOf(""), true, "blocks failedRounds height largestStake maxBlockTime maxRound missed stake won"},
+		{"between polls", viewOf("").staking(), false, counters + "won wonByEntry"},
+		{"with events", viewOf(""), true, "blockTime blocks failedRounds height largestStake maxBlockTime maxRound missed stake won wonByEntry"},
 		{"with staking", viewOf("").staking().requested(), true, "banned burned height jailed largestStake slashed stake"},
-		{"at an exit", viewOf("").exited(), false, counters + "onlineStake won"},
+		{"at an exit", viewOf("").exited(), false, counters + "onlineStake won wonByEntry"},
 		{"before the start of the step", viewOf("").requested().exited(), false, "height"},
 
 		{"an early edit restarts a node", edited(edit).down("dave").exited(), false, "height onlineStake"},

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
+	"os"
 	"slices"
 	"testing"
 	"time"
@@ -49,6 +50,9 @@ type study struct {
 
 	rate   int // of the load, which the test has only if this is positive
 	length time.Duration
+
+	measures object
+	sample   string // if it is set, this network of config/samples replaces the one above
 
 	seed    uint64
 	latency time.Duration // of each message, in addition to its distance
@@ -126,11 +130,21 @@ func (s study) manifest(t *testing.T) string {
 	if s.rate > 0 {
 		test["load"] = object{"rate": s.rate}
 	}
+	if len(s.measures) > 0 {
+		test["measures"] = s.measures
+	}
 
 	document := func(kind string, spec object) string {
 		text, err := json.Marshal(object{"apiVersion": "posnet.dev/v1alpha1", "kind": kind, "metadata": object{"name": "study"}, "spec": spec})
 		must(t, err)
 		return string(text)
+	}
+	if s.sample != "" {
+		text, err := os.ReadFile("../../config/samples/" + s.sample + ".yaml")
+		must(t, err)
+
+		test["network"] = s.sample
+		return string(text) + "\n---\n" + document("PosTest", test) + "\n"
 	}
 	return "---\n" + document("PosNetwork", network) + "\n---\n" + document("PosTest", test) + "\n"
 }

@@ -567,7 +567,8 @@ spec:
                   blockReward:
                     default: 1
                     description: blockReward is the number of tokens minted for the
-                      winner of each block. The default is 1.
+                      winner of a block. With staking, only a block whose winner was
+                      drawn first, for round 0, earns it. The default is 1.
                     format: int64
                     maximum: 9007199254740991
                     minimum: 0

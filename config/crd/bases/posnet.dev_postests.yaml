@@ -1069,6 +1069,33 @@ spec:
                           yet.
                         format: int64
                         type: integer
+                      finality:
+                        description: finality is the time from the header of a block
+                          to its first commit. It is absent if no node has reported
+                          the commit of a block that counts.
+                        properties:
+                          blocks:
+                            description: blocks is the number of blocks whose commit
+                              a node has reported.
+                            format: int64
+                            type: integer
+                          clocksDiffer:
+                            description: clocksDiffer is true if a node has reported
+                              a commit before the time in the block's header. The
+                              step then has no percentiles.
+                            type: boolean
+                          histogram:
+                            description: histogram has the encoded times. It is removed
+                              at the end of the step.
+                            format: byte
+                            type: string
+                          p50:
+                            description: p50 is the median of these times.
+                            type: string
+                          p99:
+                            description: p99 is their 99th percentile.
+                            type: string
+                        type: object
                       fromHeight:
                         description: fromHeight is the height at startTime.
                         format: int64
@@ -1359,6 +1386,10 @@ spec:
                       description: peers is the number of connected nodes.
                       format: int64
                       type: integer
+                    replicaOf:
+                      description: replicaOf is the name of its entry in spec.validators,
+                        if that differs from its own.
+                      type: string
                     responds:
                       description: responds is false if the node did not respond.
                         Height and round are then the last known ones.
@@ -1522,6 +1553,33 @@ spec:
                         without a block, also at a height that is not committed yet.
                       format: int64
                       type: integer
+                    finality:
+                      description: finality is the time from the header of a block
+                        to its first commit. It is absent if no node has reported
+                        the commit of a block that counts.
+                      properties:
+                        blocks:
+                          description: blocks is the number of blocks whose commit
+                            a node has reported.
+                          format: int64
+                          type: integer
+                        clocksDiffer:
+                          description: clocksDiffer is true if a node has reported
+                            a commit before the time in the block's header. The step
+                            then has no percentiles.
+                          type: boolean
+                        histogram:
+                          description: histogram has the encoded times. It is removed
+                            at the end of the step.
+                          format: byte
+                          type: string
+                        p50:
+                          description: p50 is the median of these times.
+                          type: string
+                        p99:
+                          description: p99 is their 99th percentile.
+                          type: string
+                      type: object
                     fromHeight:
                       description: fromHeight is the height at startTime.
                       format: int64

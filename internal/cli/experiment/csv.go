@@ -57,6 +57,11 @@ func columns(factors []Factor, rows []Row) []column {
 	if hasRealLoad := func(r Row) bool { return r.Seed == nil && r.Load != nil }; slices.ContainsFunc(rows, hasRealLoad) {
 		all = append(all, loadColumn("generatorFellBehind", func(l *Load) any { return l.GeneratorFellBehind }))
 	}
+	all = append(all,
+		column{"blockTimeSeconds", func(r Row) string { return optionalCell(r.BlockTimeSeconds) }},
+		finalityColumn("p50Seconds", func(f *Finality) float64 { return f.P50Seconds }),
+		finalityColumn("p99Seconds", func(f *Finality) float64 { return f.P99Seconds }),
+	)
 	all = append(all, regionColumns(rows)...)
 	all = append(all, measureColumns(rows)...)
 	all = append(all, validatorColumns("stake", rows, func(r Row) map[string]int64 { return r.Stake })...)
@@ -93,6 +98,15 @@ func loadColumn(name string, value func(*Load) any) column {
 			return ""
 		}
 		return fmt.Sprint(value(r.Load))
+	}}
+}
+
+func finalityColumn(name string, seconds func(*Finality) float64) column {
+	return column{"finality." + name, func(r Row) string {
+		if r.Finality == nil {
+			return ""
+		}
+		return formatNumber(seconds(r.Finality))
 	}}
 }
 

@@ -121,5 +121,5 @@ func (e *Experiment) measures() []measure {
 	for _, name := range measureNames(rows) {
 		all = append(all, ownMeasure(name, rows))
 	}
-	return all
+	return append(all, blockMeasures(rows)...)
 }

@@ -26,6 +26,10 @@ type Row struct {
 	MaxRound            int64   `json:"maxRound"`
 	FailedRounds        int64   `json:"failedRounds"`
 
+	// These are absent in a step without blocks.
+	BlockTimeSeconds *float64  `json:"blockTimeSeconds,omitempty"`
+	Finality         *Finality `json:"finality,omitempty"`
+
 	// These have an entry for each validator, also if it is 0. A mean would skip a missing entry, and be too high.
 	Stake  map[string]int64 `json:"stake,omitempty"`
 	Won    map[string]int64 `json:"won,omitempty"`
@@ -48,6 +52,12 @@ type Row struct {
 	hasFaults    bool
 	measureNames []string // all of spec.measures, sorted
 	regions      []string // the keys of LatencyByRegion, in the order of the network's spec
+}
+
+// Finality is the time from the header of a step's blocks to their first commit.
+type Finality struct {
+	P50Seconds float64 `json:"p50Seconds"`
+	P99Seconds float64 `json:"p99Seconds"`
 }
 
 // Load counts the transfers of the load in a step. The latencies are absent if none was measured.
@@ -109,6 +119,13 @@ func (r *Row) setNumbers(s *v1alpha1.TestStepStatus) {
 	r.LongestPauseSeconds = s.MaxBlockTime.Seconds()
 	r.MaxRound = s.MaxRound
 	r.FailedRounds = s.FailedRounds
+
+	if mean, isKnown := nettest.MeanBlockTime(s); isKnown {
+		r.BlockTimeSeconds = new(mean.Seconds())
+	}
+	if p50, p99, isKnown := nettest.Finality(s); isKnown {
+		r.Finality = &Finality{P50Seconds: p50.Seconds(), P99Seconds: p99.Seconds()}
+	}
 
 	r.Won = s.Won
 	r.Missed = map[string]int64{}

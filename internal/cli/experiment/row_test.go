@@ -19,6 +19,7 @@ func TestRowsHaveTheNumbersOfTheirSteps(t *testing.T) {
 		{
 			Name: "calm", StartTime: &metav1.MicroTime{}, Duration: metav1.Duration{Duration: 20 * time.Second},
 			FromHeight: 3, Height: 13, MaxRound: 2, FailedRounds: 5,
+			Finality: &v1alpha1.TestFinality{P50: metav1.Duration{Duration: time.Second / 4}, P99: metav1.Duration{Duration: 3 * time.Second}},
 			Measures: map[string]string{"share": "0.25", "count": "1e+06"},
 			Load:     &v1alpha1.TestLoadStatus{Sent: 170, Committed: 160, CommittedInStep: new(int64(150)), Waiting: 11},
 		},
@@ -31,6 +32,7 @@ func TestRowsHaveTheNumbersOfTheirSteps(t *testing.T) {
 		Step: "calm", Seconds: 20, Blocks: 10, MaxRound: 2, FailedRounds: 5, Missed: map[string]int64{},
 		Load:     &Load{Sent: 170, Committed: 160, Waiting: 11, PerSecond: new(7.5)},
 		Measures: map[string]float64{"share": 0.25, "count": 1e6},
+		Finality: &Finality{P50Seconds: 0.25, P99Seconds: 3}, BlockTimeSeconds: new(2.0),
 
 		isMeasured: true, measureNames: []string{"broken", "count", "share"},
 	}

@@ -53,6 +53,9 @@ func (s suite) loadVariants(d driver) (tests [][]variant, err error) {
 		if err := checkEffects(factors, variants, d); err != nil {
 			return nil, err
 		}
+		if err := checkReplicas(variants); err != nil {
+			return nil, err
+		}
 	}
 	return tests, nil
 }

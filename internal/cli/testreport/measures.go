@@ -9,20 +9,22 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 )
 
-// measureTable has a column for each entry of spec.measures, and a row for each of the user's steps that has begun.
-type measureTable struct {
+// stepTable has a row for each of some steps.
+type stepTable struct {
+	Title  string
 	Header []any
 	Rows   [][]any // each begins with the name of the step
 }
 
-// newMeasureTable returns a table without rows if the test has no measures.
-func newMeasureTable(t *v1alpha1.PosTest) measureTable {
+// newMeasureTable has a column for each entry of spec.measures, and a row for each of the user's steps that has begun.
+// It has no rows if the test has no measures.
+func newMeasureTable(t *v1alpha1.PosTest) stepTable {
 	names := slices.Sorted(maps.Keys(t.Spec.Measures))
 	if len(names) == 0 {
-		return measureTable{}
+		return stepTable{}
 	}
 
-	var m measureTable
+	m := stepTable{Title: "Measures"}
 	for _, name := range names {
 		m.Header = append(m.Header, name)
 	}
@@ -44,7 +46,7 @@ func ownSteps(t *v1alpha1.PosTest) []v1alpha1.TestStepStatus {
 	return t.Status.Steps[:min(count, len(t.Status.Steps))]
 }
 
-func (m measureTable) lines() []string { return table(append([]any{"STEP"}, m.Header...), m.Rows) }
+func (m stepTable) lines() []string { return table(append([]any{"STEP"}, m.Header...), m.Rows) }
 
 // formatMeasure keeps all digits of an integer, and rounds any other number to six.
 func formatMeasure(text string) string {

@@ -1,7 +1,6 @@
 package inspect
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -154,7 +153,7 @@ func readMissed(ctx context.Context, c poll.Client, w message.Winner) ([]string,
 }
 
 // setTimes gives each block the earliest commit time that a node has reported, so that it does not depend on which
-// node is the head. winners are those of the blocks, newest first.
+// node is the head, and the finality that follows from it. winners are those of the blocks, newest first.
 func setTimes(last poll.View, blocks []nettest.Block, winners []message.Winner) {
 	earliest := map[types.Hash]message.Timestamp{}
 	add := func(list []message.Winner) {
@@ -172,7 +171,12 @@ func setTimes(last poll.View, blocks []nettest.Block, winners []message.Winner) 
 	var previous time.Time
 	for i := range blocks {
 		w := winners[len(blocks)-1-i]
-		t := types.Time(cmp.Or(earliest[w.Hash], w.Time)).Std()
+		t := types.Time(w.Time).Std()
+		if reported, isReported := earliest[w.Hash]; isReported {
+			commit := types.Time(reported).Std()
+			blocks[i].Finality, blocks[i].HasFinality = commit.Sub(t), true
+			t = commit
+		}
 
 		if t.Before(previous) {
 			t = previous

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"reflect"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -188,6 +189,27 @@ func TestBlockHasTheEarliestCommitTimeOfAnyNode(t *testing.T) {
 	blocks := s.inspector.Ledger(t.Context(), transport, s.Poller.View(), nettest.LedgerOrders{Blocks: 1}).Blocks
 	if len(blocks) != 1 || blocks[0].Time.UnixMilli() != 20 {
 		t.Errorf("got %+v, want a block at 20 ms", blocks)
+	}
+}
+
+// The time of a block is adjusted to the poll and to the previous block, but its finality is as the nodes report it.
+func TestFinalityFollowsOnlyFromReportedCommits(t *testing.T) {
+	commits := map[uint64]uint64{1: 1050, 3: 99_000, 4: 3990} // block 2 came by block sync
+	n := &chainNode{newest: 4, alterWinners: func(list []message.Winner) {
+		for i, w := range list {
+			list[i].Time, list[i].CommitTime = atMillisecond(1000*w.Height), atMillisecond(commits[w.Height])
+		}
+	}}
+
+	got := map[uint64]time.Duration{}
+	for _, b := range readBlocks(n, 3, 1) {
+		if b.HasFinality {
+			got[b.Height] = b.Finality
+		}
+	}
+	want := map[uint64]time.Duration{1: 50 * time.Millisecond, 3: 96 * time.Second, 4: -10 * time.Millisecond}
+	if !maps.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
 	}
 }
 

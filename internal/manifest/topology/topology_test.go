@@ -75,6 +75,7 @@ func TestValidatorsExpandReplicas(t *testing.T) {
 	all := config.Builder{When: "pool.size >= 3", Interval: config.Duration(3 * time.Second), MaxRecords: 20000, MaxBytes: 4 << 20}
 	for i := range want {
 		want[i].Builder = all
+		want[i].Entry, _, _ = strings.Cut(want[i].Name, "-")
 		if strings.HasPrefix(want[i].Name, "small") {
 			want[i].Builder.When = "idle >= duration('1m')"
 		}

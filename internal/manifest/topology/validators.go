@@ -15,6 +15,7 @@ import (
 // Validator is a validator or full node of the spec, or one of its replicas.
 type Validator struct {
 	Name       string
+	Entry      string // the name in spec.validators, which all its replicas share
 	Region     string
 	Stake      uint64         // tokens; 0: a full node
 	Builder    config.Builder // spec.builder with the overrides of the validator
@@ -30,7 +31,7 @@ func newValidator(spec *v1alpha1.PosNetworkSpec, v v1alpha1.Validator) Validator
 	out := Validator{
 		Name: v.Name, Stake: uint64(v.Stake), RuleField: "spec.builder.when", Builder: builder(spec.Builder, v.Builder),
 		KeepBlocks: uint64(ptr.Deref(spec.Storage.KeepBlocks, 0)), VolumeSize: spec.Storage.Size,
-		CommissionPercent: uint64(v.CommissionPercent), Region: v.Region,
+		CommissionPercent: uint64(v.CommissionPercent), Region: v.Region, Entry: v.Name,
 	}
 	if s := v.Storage; s != nil {
 		out.VolumeSize = ptr.Deref(s.Size, out.VolumeSize)

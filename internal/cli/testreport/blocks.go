@@ -1,0 +1,29 @@
+package testreport
+
+import (
+	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/nettest"
+)
+
+// newBlockTable returns the block time and the finality of each of the user's steps that has blocks.
+func newBlockTable(t *v1alpha1.PosTest) stepTable {
+	table := stepTable{Title: "Block time and finality", Header: []any{"BLOCK TIME", "FINALITY P50", "FINALITY P99"}}
+
+	for _, s := range ownSteps(t) {
+		if mean, hasBlocks := nettest.MeanBlockTime(&s); hasBlocks {
+			p50, p99 := describeFinality(&s)
+			table.Rows = append(table.Rows, []any{s.Name, describeLatency(mean, false), p50, p99})
+		}
+	}
+	return table
+}
+
+func describeFinality(s *v1alpha1.TestStepStatus) (p50, p99 string) {
+	switch median, tail, isKnown := nettest.Finality(s); {
+	case isKnown:
+		return describeLatency(median, false), describeLatency(tail, false)
+	case s.Finality != nil && s.Finality.ClocksDiffer:
+		return "clocks differ", "clocks differ"
+	}
+	return "-", "-"
+}
