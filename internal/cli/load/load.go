@@ -71,7 +71,8 @@ seconds for the block. The tokens are lost if no block includes that refund, or
 if you kill the command.
 
 Latency is measured from the moment at which a transfer was scheduled to be
-sent, until its block arrives. So it includes the time spent on retries.`,
+sent, until its block arrives. So it includes the time spent on retries. If
+the command itself falls behind, it says so, and prints no latencies.`,
 		Example: `  posnet load --rate 500 --for 1m
   posnet load --rate 50 --for 10s -o json`,
 		Args: usage.Args(""),
@@ -228,8 +229,13 @@ func (f *flags) load(ctx context.Context, options loadgen.Options, keys []types.
 			line.Print("Warning: %v", err)
 		}
 
-		line.Update("%v  %.0f of %d records/s  latency %v, p99 %v  %d in flight  %d rejections", s.Duration().Round(time.Second),
-			meter.update(s.Duration(), float64(s.Sent-s.InFlight)), f.rate, latency(s, 50), latency(s, 99), s.InFlight, s.Rejected)
+		latencies := fmt.Sprintf("latency %v, p99 %v", latency(s, 50), latency(s, 99))
+		if s.FellBehind {
+			latencies = "generator behind"
+		}
+
+		line.Update("%v  %.0f of %d records/s  %s  %d in flight  %d rejections", s.Duration().Round(time.Second),
+			meter.update(s.Duration(), float64(s.Sent-s.InFlight)), f.rate, latencies, s.InFlight, s.Rejected)
 	})
 }
 

@@ -20,8 +20,11 @@ type report struct {
 	Throughput     float64 `json:"throughput"` // records that were committed during the load, per second
 	Blocks         int     `json:"blocks"`
 
-	LongestPauseSeconds float64     `json:"longestPauseSeconds"` // without a block, until the last record is committed
-	LatencySeconds      percentiles `json:"latencySeconds"`
+	LongestPauseSeconds float64     `json:"longestPauseSeconds"`     // without a block, until the last record is committed
+	LatencySeconds      percentiles `json:"latencySeconds,omitzero"` // absent if the generator fell behind
+
+	// GeneratorFellBehind marks numbers that describe this command, and not the network.
+	GeneratorFellBehind bool `json:"generatorFellBehind,omitempty"`
 }
 
 type percentiles struct {
@@ -35,12 +38,17 @@ func newReport(s loadgen.Stats, rate int, err error) report {
 	seconds := s.Duration().Seconds()
 	due := int(float64(rate) * seconds)
 
-	return report{
+	r := report{
 		Seconds: seconds, Sent: s.Sent, Committed: s.Sent - s.InFlight, CommittedLater: s.Late, Unsent: max(0, due-s.Sent),
 		Accounted: err == nil, Rejections: s.Rejected,
 		Rate: rate, Throughput: s.Throughput(), Blocks: s.Blocks, LongestPauseSeconds: s.LongestPause.Seconds(),
-		LatencySeconds: percentiles{latency(s, 50).Seconds(), latency(s, 90).Seconds(), latency(s, 99).Seconds(), latency(s, 100).Seconds()},
+		GeneratorFellBehind: s.FellBehind,
 	}
+	if !r.GeneratorFellBehind {
+		r.LatencySeconds = percentiles{latency(s, 50).Seconds(), latency(s, 90).Seconds(), latency(s, 99).Seconds(), latency(s, 100).Seconds()}
+	}
+
+	return r
 }
 
 func latency(s loadgen.Stats, percentile float64) time.Duration {
@@ -55,19 +63,24 @@ func (r report) print(out io.Writer) error {
 	duration := func(seconds float64) time.Duration {
 		return time.Duration(seconds * float64(time.Second)).Round(time.Millisecond)
 	}
+
 	l := r.LatencySeconds
+	latencies := fmt.Sprintf("p50 %v  p90 %v  p99 %v  max %v", duration(l.P50), duration(l.P90), duration(l.P99), duration(l.Max))
+	if r.GeneratorFellBehind {
+		latencies = "unknown, because the load generator fell behind: give this command more processor time, or lower --rate"
+	}
 
 	const format = `%d transfers in %v: %s
 rate        %.1f of %d per second, in %d blocks, longest pause %v
 shortfall   %d committed after the end, %d never sent
-latency     p50 %v  p90 %v  p99 %v  max %v
+latency     %s
 rejections  %d
 `
 	_, err := fmt.Fprintf(out, format,
 		r.Sent, duration(r.Seconds).Round(time.Second), accounting,
 		r.Throughput, r.Rate, r.Blocks, duration(r.LongestPauseSeconds),
 		r.CommittedLater, r.Unsent,
-		duration(l.P50), duration(l.P90), duration(l.P99), duration(l.Max),
+		latencies,
 		r.Rejections)
 	return err
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/internal/basics/pause"
 	"github.com/posnet/posnet/internal/nettest/transfers"
 	"github.com/posnet/posnet/internal/nodeaccess/failover"
 	"github.com/posnet/posnet/node/rpc/message"
@@ -49,6 +50,9 @@ type driver struct {
 	// OnViolation, if set, is called with the lock if a node has another network or leaves out blocks.
 	OnViolation func(error)
 
+	// OnHeartbeat, if set, is called with the lock after each heartbeatInterval.
+	OnHeartbeat func(now time.Time)
+
 	connections []connection    // by sender
 	wake        []chan struct{} // by goroutine that calls Next
 	cancel      context.CancelFunc
@@ -74,6 +78,17 @@ func (d *driver) Start() {
 	}
 	for _, first := range d.Streams {
 		d.wg.Go(func() { d.streamBlocks(ctx, first) })
+	}
+	if d.OnHeartbeat != nil {
+		d.wg.Go(func() { d.sendHeartbeats(ctx) })
+	}
+}
+
+func (d *driver) sendHeartbeats(ctx context.Context) {
+	for pause.For(ctx, heartbeatInterval) {
+		d.Lock.Lock()
+		d.OnHeartbeat(time.Now())
+		d.Lock.Unlock()
 	}
 }
 

@@ -12,3 +12,19 @@ func (g *Generator) NextDue() time.Duration {
 
 	return due.Sub(begin)
 }
+
+// Stall keeps all goroutines of the generator from running.
+func (g *Generator) Stall(d time.Duration) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+
+	time.Sleep(d)
+}
+
+// LastHeartbeat returns when the generator last noted that it runs.
+func (g *Generator) LastHeartbeat() time.Time {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+
+	return g.schedule.stats.lateness.lastHeartbeat
+}

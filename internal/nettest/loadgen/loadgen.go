@@ -85,6 +85,7 @@ func (o Options) allNodes() []string {
 
 // Generator is a load that is running.
 type Generator struct {
+	rate   int
 	driver *driver
 	done   chan struct{} // closed when the generator is stopping and nothing is in flight, or after an error
 
@@ -117,15 +118,15 @@ func Start(ctx context.Context, o Options) (*Generator, error) {
 		return nil, err
 	}
 
-	g := &Generator{done: make(chan struct{})}
+	g := &Generator{rate: o.Rate, done: make(chan struct{})}
 	g.schedule = schedule{Pipeline: pipeline, stats: newStats(time.Now()), done: sync.OnceFunc(func() { close(g.done) })}
 	pipeline.Start(g.schedule.stats.begin)
 
 	g.driver = &driver{
 		Schedule: &g.schedule, Lock: &g.mu, Dialer: dialer, Nodes: nodes, Height: first.Status.Height,
 		Streams: spreadStreams(o.Streams, len(o.Nodes)), StallTimeout: o.CommitTimeout,
-		Pipelines: len(o.Nodes), MaxRequests: len(o.Keys) / len(o.Nodes), AfterSend: pipeline.SignAhead,
-		OnViolation: g.schedule.fail,
+		Pipelines: len(o.Nodes), MaxRequests: len(o.Keys) / len(o.Nodes), AfterSend: g.signAhead,
+		OnViolation: g.schedule.fail, OnHeartbeat: g.schedule.stats.addHeartbeat,
 	}
 	g.driver.Start()
 
@@ -157,6 +158,22 @@ func openAccounts(ctx context.Context, c *client.Client, pipeline *transfers.Pip
 	return group.Wait()
 }
 
+// signAhead signs the successors of a request's records, and compares the time for that with the rate.
+func (g *Generator) signAhead(r *transfers.Request, begin time.Time) {
+	g.schedule.SignAhead(r, begin)
+	if g.rate == 0 { // a closed loop has no timetable
+		return
+	}
+
+	took := time.Since(begin) / time.Duration(g.driver.Pipelines) // they sign concurrently
+	allowed := time.Duration(len(r.Encoded)) * time.Second / time.Duration(g.rate)
+
+	g.mu.Lock()
+	defer g.mu.Unlock()
+
+	g.schedule.stats.addSigning(took, allowed)
+}
+
 // Reset begins a new interval of statistics.
 func (g *Generator) Reset() {
 	g.mu.Lock()
@@ -170,7 +187,10 @@ func (g *Generator) Stats() Stats {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 
-	stats, _ := g.schedule.snapshot(time.Now()) // Pending and Stop return the error
+	now := time.Now()
+	g.schedule.stats.addHeartbeat(now)
+
+	stats, _ := g.schedule.snapshot(now) // Pending and Stop return the error
 	return stats
 }
 
@@ -190,12 +210,14 @@ func (g *Generator) Stop(ctx context.Context) (Stats, error) {
 	g.mu.Lock()
 	g.schedule.Stop()
 	g.schedule.stats.end = time.Now()
+	g.schedule.stats.addHeartbeat(g.schedule.stats.end)
 	g.schedule.checkDone()
 	g.mu.Unlock()
 
 	select {
 	case <-g.done:
 	case <-ctx.Done():
+		g.driver.update(g.schedule.stats.addHeartbeat) // a stall can have used up the time
 	}
 	g.driver.Close()
 

@@ -271,3 +271,29 @@ func TestFallbacks(t *testing.T) {
 		t.Errorf("got %v, and the other network has %d blocks", err, other.Head())
 	}
 }
+
+func TestGeneratorNoticesItsOwnStall(t *testing.T) {
+	t.Parallel()
+
+	chain := newFakeChain(func([]*types.Record) ([]*types.Record, error) { return nil, nil }) // it commits nothing
+	address, _ := chain.startNode(t)
+	g, err := loadgen.Start(testContext(t), loadgen.Options{Nodes: []string{address}, Keys: newKeys(1), Rate: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	started := time.Now()
+	await.NoError(t, "a heartbeat without a block", func() error {
+		if !g.LastHeartbeat().After(started) {
+			return errors.New("there is none")
+		}
+		return nil
+	})
+	g.Stall(1100 * time.Millisecond)
+
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	if s, _ := g.Stop(ctx); !s.FellBehind {
+		t.Error("the generator has not fallen behind")
+	}
+}

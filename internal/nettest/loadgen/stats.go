@@ -18,10 +18,14 @@ type Stats struct {
 	// AcceptedLatency from when it was last sent. Both are in microseconds.
 	Latency, AcceptedLatency *hdrhistogram.Histogram
 	// LongestPause is the longest time without a block, also while records wait after the end of the interval.
+	// It omits the time in which the generator did not run.
 	LongestPause time.Duration
+	// FellBehind marks latencies and a throughput that describe the generator, and not the network.
+	FellBehind bool
 
 	begin, end time.Time // end is zero while the interval lasts
-	pauseBegin time.Time // the time of the last block; at first, begin
+	pauseBegin time.Time // the time of the last block, or else begin, plus the stalls since then
+	lateness   lateness
 }
 
 // maxLatency is the longest latency that the histograms distinguish.
@@ -29,7 +33,10 @@ const maxLatency = 10 * time.Minute
 
 func newStats(begin time.Time) Stats {
 	histogram := func() *hdrhistogram.Histogram { return hdrhistogram.New(1, maxLatency.Microseconds(), 3) }
-	return Stats{Latency: histogram(), AcceptedLatency: histogram(), begin: begin, pauseBegin: begin}
+	return Stats{
+		Latency: histogram(), AcceptedLatency: histogram(),
+		begin: begin, pauseBegin: begin, lateness: lateness{lastHeartbeat: begin},
+	}
 }
 
 // snapshot returns a copy that does not change.
@@ -46,6 +53,7 @@ func (s *Stats) snapshot(now time.Time, sent, inFlight int) Stats {
 		pauseEnd = now
 	}
 	out.LongestPause = max(s.LongestPause, pauseEnd.Sub(s.pauseBegin))
+	out.FellBehind = s.lateness.isExcessive(out.Duration())
 
 	return out
 }
@@ -62,6 +70,7 @@ func (s Stats) Throughput() float64 {
 }
 
 func (s *Stats) addBlock(now time.Time, committed int) {
+	s.addHeartbeat(now) // after a stall, the block can precede the timer
 	s.LongestPause = max(s.LongestPause, now.Sub(s.pauseBegin))
 	s.pauseBegin = now
 

@@ -40,6 +40,7 @@ func (m modelLoad) run(t *testing.T, seed uint64) (stats Stats, chain []modelBlo
 	var pool []*types.Record
 	for at := time.Duration(0); at <= m.duration || len(pool) > 0; at += tick {
 		now := begin.Add(at)
+		s.stats.addHeartbeat(now)
 		for r, _ := s.Next(0, now); r != nil; r, _ = s.Next(0, now) {
 			pool = append(pool, new(types.Record))
 			if err := json.Unmarshal(r.Encoded[0], pool[len(pool)-1]); err != nil {
