@@ -21,8 +21,13 @@ const (
 
 // startLoad creates the generator.
 func (n *network) startLoad(rate int) {
+	regions := map[int]string{}
+	for _, planned := range n.planned.Nodes {
+		regions[n.index(planned.Name)] = n.planned.Regions.Nodes[planned.Name]
+	}
+
 	n.load = transfers.New(transfers.Options{
-		Rate: rate, Nodes: len(n.planned.Nodes), Network: n.id, FaucetMax: n.genesis.Params.FaucetMax,
+		Rate: rate, Nodes: len(n.planned.Nodes), Regions: regions, Network: n.id, FaucetMax: n.genesis.Params.FaucetMax,
 		Seed: types.Hash(topology.SeededKey(n.seed, "load", "").Public()),
 	})
 	n.OnCommit(n.accountForBlock)

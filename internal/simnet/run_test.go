@@ -92,6 +92,9 @@ func TestRandomTests(t *testing.T) {
 
 // TestDefects checks that samples fail if nodes have a defect.
 func TestDefects(t *testing.T) {
+	// The second vote of an equivocator breaks this rule, too. With some seeds, a node reports that first.
+	const unjustifiedVote = "dave has sent a precommit for a block without a quorum of prevotes"
+
 	equivocator := map[string]sim.Adversary{"dave": sim.Equivocator{}}
 	for name, tt := range map[string]struct {
 		sample  string
@@ -118,11 +121,12 @@ func TestDefects(t *testing.T) {
 				case verdict == v1alpha1.VerdictFailed && strings.Contains(message, tt.want):
 					t.Logf("seed %d: %s", seed, message)
 					return
+				case o.Adversaries != nil && verdict == v1alpha1.VerdictFailed && strings.Contains(message, unjustifiedVote):
 				case verdict != v1alpha1.VerdictPassed:
 					t.Fatalf("seed %d: %s: %s", seed, verdict, message)
 				}
 			}
-			t.Errorf("%d seeds passed", maxSeeds)
+			t.Errorf("none of %d seeds failed with %q", maxSeeds, tt.want)
 		})
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/nettest/transfers"
 )
 
 // RegionsPerTable keeps a table with a column for each region as narrow as a terminal.
@@ -98,10 +99,34 @@ func (e *Experiment) RegionTables() (tables []Table) {
 		if t.hasLowerBound(len(regions)) {
 			t.Legend = append(t.Legend, lowerBoundLegend)
 		}
+		if slices.ContainsFunc(t.Lines, func(l Line) bool { return slices.Contains(l.Cells[len(e.Factors)+2:], noValue) }) {
+			t.Legend = append(t.Legend, e.explainEmptyRegions())
+		}
 		tables = append(tables, t)
 	}
 
 	return tables
+}
+
+// ExplainEmptyRegion says why a region has no latency in a step with a number of regions.
+func ExplainEmptyRegion(regions int) string {
+	if regions > transfers.MaxSenders {
+		return fmt.Sprintf("%s: not measured. The load reaches only %d regions at a time, which it picks at random.", noValue, transfers.MaxSenders)
+	}
+	return noValue + ": the region got no transfer in this step. It had no running node, or the load was too short to reach it."
+}
+
+func (e *Experiment) explainEmptyRegions() string {
+	most, isBehind := 0, false
+	for _, r := range e.Rows("") {
+		most = max(most, len(r.regions))
+		isBehind = isBehind || r.generatorFellBehind()
+	}
+
+	if isBehind {
+		return ExplainEmptyRegion(most) + " A run whose generator fell behind has no latencies either."
+	}
+	return ExplainEmptyRegion(most)
 }
 
 func (c *Combination) regionLines(regions []string) (lines []Line) {

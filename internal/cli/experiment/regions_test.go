@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/nettest/transfers"
 )
 
 func regionalRun(latencies ...v1alpha1.TestRegionLatency) Run {
@@ -39,6 +40,10 @@ func TestCombinationsWithDifferentRegions(t *testing.T) {
 	}
 	if got := cellsOf(table); !slices.Equal(got, want) || !slices.Equal(table.Header[3:], []string{"japan", "europe"}) {
 		t.Errorf("got %q with %q, want %q", table.Header, got, want)
+	}
+
+	if note := ExplainEmptyRegion(1); !slices.Contains(table.Legend, note) || note == ExplainEmptyRegion(transfers.MaxSenders+1) {
+		t.Errorf("the legend %q does not say why a region has no latency", table.Legend)
 	}
 
 	rows := slices.DeleteFunc(e.Rows("test"), func(r Row) bool { return r.isFinal })

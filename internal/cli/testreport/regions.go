@@ -54,14 +54,30 @@ func regionTables(t *v1alpha1.PosTest) (lines []string) {
 
 		lines = append(lines, table(append([]any{"STEP", "LATENCY"}, cells(regions)...), rows)...)
 	}
+	for _, note := range regionNotes(ownSteps(t)) {
+		lines = append(lines, "  "+note)
+	}
 
 	return lines
+}
+
+// regionNotes say why regions have no latency in some steps.
+func regionNotes(steps []v1alpha1.TestStepStatus) (notes []string) {
+	for _, s := range steps {
+		hasEmpty := slices.ContainsFunc(s.LatencyByRegion, func(l v1alpha1.TestRegionLatency) bool { return l.P50.Duration == 0 })
+		if note := experiment.ExplainEmptyRegion(len(s.LatencyByRegion)); hasEmpty && !slices.Contains(notes, note) {
+			notes = append(notes, note)
+		}
+	}
+
+	return notes
 }
 
 // regionChart has a bar for each step and region. All bars have one scale, so that steps can be compared.
 type regionChart struct {
 	Steps        []regionStep
 	OmittedSteps int
+	Notes        []string
 }
 
 type regionStep struct {
@@ -108,6 +124,7 @@ func newRegionChart(t *v1alpha1.PosTest) (c regionChart) {
 		}
 		c.Steps = append(c.Steps, step)
 	}
+	c.Notes = regionNotes(shown)
 
 	return c
 }

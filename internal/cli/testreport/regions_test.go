@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/cli/experiment"
 )
 
 func TestReportsHaveTheLatencyByRegion(t *testing.T) {
@@ -25,6 +26,10 @@ func TestReportsHaveTheLatencyByRegion(t *testing.T) {
 	page, err := HTML([]*Run{r})
 	if err != nil {
 		t.Fatal(err)
+	}
+
+	if note := experiment.ExplainEmptyRegion(3); !strings.Contains(text.String(), note) || !strings.Contains(string(page), note) {
+		t.Errorf("a report does not say why brazil has no latency:\n%s", &text)
 	}
 
 	// The width of a bar remains as a number.

@@ -1,6 +1,14 @@
 package loadgen
 
-import "time"
+import (
+	"context"
+	"time"
+)
+
+// LocateNodes repeats what a load, which must have started, has done to place its senders.
+func (l *Load) LocateNodes(ctx context.Context) (regions map[int]string, absent []int) {
+	return locateNodes(ctx, l.driver.Dialer, l.addresses())
+}
 
 // NextDue returns how long after the start the first node's next record is due. The first one must have been sent.
 func (g *Generator) NextDue() time.Duration {

@@ -5,6 +5,7 @@ package loadgen
 
 import (
 	"context"
+	"sync"
 	"time"
 
 	"github.com/posnet/posnet/client"
@@ -25,6 +26,33 @@ func regionOf(s message.Status) string {
 		return ""
 	}
 	return s.Regions.Own
+}
+
+// locateNodes returns the regions of the nodes that respond, and the other nodes. In a cluster, those include the nodes that a
+// later step adds.
+func locateNodes(ctx context.Context, dialer *nodeDialer, addresses []string) (regions map[int]string, absent []int) {
+	statuses := make([]*message.Status, len(addresses))
+	var wg sync.WaitGroup
+	for node, address := range addresses {
+		wg.Go(func() {
+			if n, err := dialer.Dial(ctx, address, client.Options{}); err == nil {
+				statuses[node] = &n.Status
+				n.Client.Close()
+			}
+		})
+	}
+	wg.Wait()
+
+	regions = map[int]string{}
+	for node, status := range statuses {
+		if status == nil {
+			absent = append(absent, node)
+		} else {
+			regions[node] = regionOf(*status)
+		}
+	}
+
+	return regions, absent
 }
 
 // awaitRegions returns true as soon as the network has regions, or false when ctx ends. Until then, it polls a single node.

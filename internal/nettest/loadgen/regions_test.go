@@ -93,4 +93,11 @@ func TestLatencyEndsAtTheFirstNode(t *testing.T) {
 
 	nodes[1].Stop()
 	awaitTotals("the end of bob's transfers", func(l *nettest.LoadTotals) bool { return len(l.Regions["lab"].Waiting) == 0 })
+
+	await.NoError(t, "the nodes for senders", func() error {
+		if regions, absent := load.LocateNodes(t.Context()); regions[0] != "europe" || !slices.Equal(absent, []int{1}) {
+			return fmt.Errorf("got the regions %v, and the absent nodes %v", regions, absent)
+		}
+		return nil
+	})
 }

@@ -78,6 +78,13 @@ func (l *Load) AddNodes(nodes []string) {
 	}
 }
 
+func (l *Load) addresses() []string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	return l.nodes
+}
+
 func (l *Load) run(ctx context.Context, rate int) {
 	dialer := failover.New(client.Dial, types.Hash{})
 	dialer.Timeout = requestTimeout
@@ -88,9 +95,12 @@ func (l *Load) run(ctx context.Context, rate int) {
 	}
 	dialer.Network = status.NetworkID
 
-	l.mu.Lock()
-	o := transfers.Options{Rate: rate, Nodes: len(l.nodes), Network: status.NetworkID, FaucetMax: status.Params.FaucetMax}
+	o := transfers.Options{Rate: rate, Network: status.NetworkID, FaucetMax: status.Params.FaucetMax}
+	o.Regions, o.Absent = locateNodes(ctx, dialer, l.addresses())
 	rand.Read(o.Seed[:]) // never returns an error
+
+	l.mu.Lock()
+	o.Nodes = len(l.nodes)
 	l.generator = transfers.New(o)
 	l.driver = &driver{
 		Schedule: testSchedule{l.generator}, Lock: &l.mu, Dialer: dialer, Nodes: l.nodes, Height: status.Height,
@@ -108,11 +118,7 @@ func (l *Load) run(ctx context.Context, rate int) {
 // awaitNetwork returns the status of a network that can have a load, or false when ctx ends.
 func (l *Load) awaitNetwork(ctx context.Context, dialer *nodeDialer) (message.Status, bool) {
 	for {
-		l.mu.Lock()
-		nodes := l.nodes
-		l.mu.Unlock()
-
-		n, err := dialer.DialBest(ctx, nodes, client.Options{}, failover.Preference{})
+		n, err := dialer.DialBest(ctx, l.addresses(), client.Options{}, failover.Preference{})
 		if err == nil {
 			n.Client.Close()
 			if n.Status.Params.Faucet {

@@ -52,7 +52,7 @@ type lane struct {
 // NewPipeline returns a pipeline. Call Open for each account, and then Start.
 func NewPipeline(o PipelineOptions) *Pipeline {
 	p := &Pipeline{
-		tracker: tracker{network: o.Network, nodes: o.Nodes, commitTimeout: o.CommitTimeout},
+		tracker: tracker{network: o.Network, ring: indexes(o.Nodes), commitTimeout: o.CommitTimeout},
 		options: o, payers: make([]payer, len(o.Keys)), lanes: make([]lane, o.Senders),
 	}
 	p.assign(o.Keys, o.Senders)

@@ -1,7 +1,7 @@
 package transfers
 
-// A sender stays at its node until that fails. So a region can be without a sender: its nodes are not among the first ones, they
-// are new or have moved there, or they have recovered from a fault. Such a region gets a sender from one that has several, or a new one.
+// A sender stays at its node until that fails. So a region can be without a sender: its nodes are new or have moved there,
+// or they have recovered from a fault. Such a region gets a sender from one that has several, or a new one.
 
 import (
 	"cmp"
@@ -23,7 +23,7 @@ func (g *Generator) placeSenders(now time.Time) {
 	g.lastPlacement = now
 	g.placementHeight = g.height
 
-	for node := range g.nodes {
+	for _, node := range g.ring {
 		n := *g.regionalNode(node)
 		if n.region != "" && n.height >= requiredHeight && g.sendersIn(n.region) == 0 {
 			g.placeSender(node, now)

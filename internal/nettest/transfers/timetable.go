@@ -14,7 +14,7 @@ type timetable struct {
 }
 
 func (t timetable) dueTime(number int64) time.Time {
-	slots := float64(number) + t.offset(number)
+	slots := float64(number) + fraction(t.seed, number)
 	return t.start.Add(time.Duration(slots * float64(time.Second) / float64(t.rate)))
 }
 
@@ -30,10 +30,10 @@ func (t timetable) dueCount(now time.Time) int64 {
 	return count
 }
 
-// offset returns a transfer's position within its slot, from 0 to below 1. It mixes the product of number and seed
-// as SplitMix64 does, which keeps 0: the first transfer is due at the start, and the seed 0 spaces all evenly.
-func (t timetable) offset(number int64) float64 {
-	x := uint64(number) * t.seed
+// fraction returns a pseudorandom value from 0 to below 1. It mixes the product of number and seed as SplitMix64 does,
+// which keeps 0: the first transfer is due at the start, and the seed 0 spaces all evenly.
+func fraction(seed uint64, number int64) float64 {
+	x := uint64(number) * seed
 	x = (x ^ x>>30) * 0xbf58476d1ce4e5b9
 	x = (x ^ x>>27) * 0x94d049bb133111eb
 
