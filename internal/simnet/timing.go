@@ -21,10 +21,16 @@ func (o Options) EffectiveTiming() sim.Timing {
 	}
 
 	timing := sim.TimingOf(o.Seed)
-	manifests, _ := manifest.NetworkVersions(o.Network, o.Test) // the run reports an invalid edit
-	if slices.ContainsFunc(manifests, func(m *v1alpha1.PosNetwork) bool { return topology.HasRegions(&m.Spec) }) {
+	if HasRegions(o.Network, o.Test) {
 		timing.Latency = regionJitter
 	}
 
 	return timing
+}
+
+// HasRegions reports whether a network has regions at any step of a test. Its default timing then differs from that of the seed.
+func HasRegions(n *v1alpha1.PosNetwork, t *v1alpha1.PosTest) bool {
+	manifests, _ := manifest.NetworkVersions(n, t) // the run reports an invalid edit
+
+	return slices.ContainsFunc(manifests, func(m *v1alpha1.PosNetwork) bool { return topology.HasRegions(&m.Spec) })
 }

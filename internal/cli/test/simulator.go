@@ -9,7 +9,9 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/cli/experiment"
 	"github.com/posnet/posnet/internal/cli/testreport"
+	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/internal/simnet"
 	"github.com/posnet/posnet/node/sim"
@@ -28,6 +30,26 @@ func (d simulatorDriver) traits() traits {
 		rounds: d.seeds, parallel: runtime.GOMAXPROCS(0), firstSeed: d.seed,
 		place: "in the simulator", networkFormat: "network %s in the simulator",
 	}
+}
+
+// prepare refuses combinations whose default timings differ. The seed's latency, of up to 300 ms, would count as an effect of a factor.
+func (simulatorDriver) prepare(_ context.Context, factors []experiment.Factor, tests [][]variant) error {
+	for _, variants := range tests {
+		byRegions := map[bool]experiment.Levels{}
+		for _, v := range variants {
+			if !v.settings.hasLatency {
+				byRegions[simnet.HasRegions(v.network, v.test)] = v.levels
+			}
+
+			if len(byRegions) > 1 {
+				return usage.Errorf("--vary: test %s has regions with %.300s, but none with %.300s, and only regions replace "+
+					"the message latency of the seed: give all combinations the same one, such as --latency 2ms",
+					v.test.Name, experiment.Describe(factors, byRegions[true]), experiment.Describe(factors, byRegions[false]))
+			}
+		}
+	}
+
+	return nil
 }
 
 func (d simulatorDriver) inputs(t *topology.Topology, spec *v1alpha1.PosNetworkSpec, hasEdits bool) []any {
