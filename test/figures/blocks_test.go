@@ -4,6 +4,9 @@ import (
 	"encoding/json"
 	"math"
 	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -63,6 +66,21 @@ func TestBlockTakesThreeMessageDelays(t *testing.T) {
 			r.checkMeasure(t, "blockTime", *r.BlockTimeSeconds)
 		})
 	})
+}
+
+func TestTerminalAndReportShowTheFiguresOfBlocks(t *testing.T) {
+	s := blockStudy(0, rand.New(rand.NewPCG(0, 0)))
+	s.latency, s.interval, s.length = 5*time.Millisecond, 185*time.Millisecond, 2*time.Second
+
+	path := filepath.Join(t.TempDir(), "report.html")
+	text := s.text(t, "--report", path)
+	page, err := os.ReadFile(path)
+	must(t, err)
+
+	row := regexp.MustCompile(`measure\D+200ms\D+15ms\D+15ms`)
+	if !row.MatchString(text) || !row.Match(page) {
+		t.Errorf("want a row %s in the report, and in\n%s", row, text)
+	}
 }
 
 func TestStepWithoutBlocksHasNeitherFigure(t *testing.T) {

@@ -7,15 +7,19 @@ import (
 
 // newBlockTable returns the block time and the finality of each of the user's steps that has blocks.
 func newBlockTable(t *v1alpha1.PosTest) stepTable {
-	table := stepTable{Title: "Block time and finality", Header: []any{"BLOCK TIME", "FINALITY P50", "FINALITY P99"}}
+	blocks := stepTable{Title: "Block time and finality", Header: []any{"Block time", "Finality p50", "Finality p99"}}
 
 	for _, s := range ownSteps(t) {
 		if mean, hasBlocks := nettest.MeanBlockTime(&s); hasBlocks {
 			p50, p99 := describeFinality(&s)
-			table.Rows = append(table.Rows, []any{s.Name, describeLatency(mean, false), p50, p99})
+			blocks.Rows = append(blocks.Rows, []any{s.Name, describeLatency(mean, false), p50, p99})
 		}
 	}
-	return table
+	return blocks
+}
+
+func blockLines(t *v1alpha1.PosTest) []string {
+	return table([]any{"STEP", "BLOCK TIME", "FINALITY P50", "FINALITY P99"}, newBlockTable(t).Rows)
 }
 
 func describeFinality(s *v1alpha1.TestStepStatus) (p50, p99 string) {
