@@ -1,6 +1,7 @@
 package experiment
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -13,7 +14,9 @@ import (
 
 const (
 	// characterWidth is that of a tick's label, in pixels.
-	characterWidth = 6.5
+	characterWidth = 6.0
+	// labelGap is the least space between two labels, in pixels.
+	labelGap = 7.0
 	// maxShortLabels is the number of short labels that fit below a chart.
 	maxShortLabels = 12
 )
@@ -30,10 +33,10 @@ type axis struct {
 // newAxis draws numbers and durations to scale, and other values at equal distances.
 func newAxis(f Factor) axis {
 	if numbers, ok := parseAll(f.Values, parseNumber); ok {
-		return scaledAxis(f.Name, f.Values, numbers)
+		return scaledAxis(f, numbers, "")
 	}
 	if milliseconds, ok := parseAll(f.Values, parseMilliseconds); ok {
-		return scaledAxis(f.Name+", in ms", f.Values, milliseconds)
+		return scaledAxis(f, milliseconds, ", in ms")
 	}
 
 	return categoryAxis(f)
@@ -65,38 +68,66 @@ func parseAll(values []string, parse func(string) (float64, bool)) (numbers []fl
 	return numbers, high-low > minRelativeRange*math.Abs(high)
 }
 
-func scaledAxis(label string, values []string, numbers []float64) axis {
+// scaledAxis has round numbers, in a unit, if the values themselves do not fit.
+func scaledAxis(f Factor, numbers []float64, unit string) axis {
 	low, high := slices.Min(numbers), slices.Max(numbers)
 	margin := (high - low) / 20
 
-	a := axis{label: label, positions: map[string]float64{}, low: low - margin, high: high + margin}
-	a.ticks = plot.RoundTicks(a.low, a.high)
-	for i, value := range values {
-		a.positions[value] = numbers[i]
+	a := axisOfValues(f, numbers, low-margin, high+margin)
+	if !a.labelsFit() {
+		a.label += unit
+		a.ticks = plot.RoundTicks(a.low, a.high)
 	}
 	return a
 }
 
-// categoryAxis numbers the values if one of them is too long for its place.
+// categoryAxis numbers the values if they do not fit.
 func categoryAxis(f Factor) axis {
 	count := len(f.Values)
-	isTooLong := func(value string) bool {
-		return characterWidth*float64(utf8.RuneCountInString(value)) > plotWidth/float64(count)
+	var places []float64
+	for i := range count {
+		places = append(places, float64(i))
 	}
-	isNumbered := slices.ContainsFunc(f.Values, isTooLong)
 
-	a := axis{label: f.Name, positions: map[string]float64{}, low: -0.5, high: float64(count) - 0.5}
+	a := axisOfValues(f, places, -0.5, float64(count)-0.5)
+	if a.labelsFit() {
+		return a
+	}
+
+	a.ticks = nil
 	for i, value := range f.Values {
-		a.positions[value] = float64(i)
-
-		label := value
-		if isNumbered {
-			label = fmt.Sprint("#", i+1)
-			a.keys = append(a.keys, label+": "+value)
-		}
+		label := fmt.Sprint("#", i+1)
+		a.keys = append(a.keys, label+": "+value)
 		if i%(1+(count-1)/maxShortLabels) == 0 {
 			a.ticks = append(a.ticks, plot.Tick{Value: float64(i), Label: label})
 		}
 	}
 	return a
+}
+
+// axisOfValues has a tick for each value, as the user wrote it.
+func axisOfValues(f Factor, positions []float64, low, high float64) axis {
+	a := axis{label: f.Name, positions: map[string]float64{}, low: low, high: high}
+	for i, value := range f.Values {
+		a.positions[value] = positions[i]
+		a.ticks = append(a.ticks, plot.Tick{Value: positions[i], Label: value})
+	}
+
+	slices.SortFunc(a.ticks, func(a, b plot.Tick) int { return cmp.Compare(a.Value, b.Value) })
+	return a
+}
+
+// labelsFit reports whether each label stays clear of its neighbors, and within the picture.
+func (a axis) labelsFit() bool {
+	var free float64 // the first pixel that a label may use
+	for _, tick := range a.ticks {
+		center := plotLeft + plotWidth*(tick.Value-a.low)/(a.high-a.low)
+		halfWidth := characterWidth * float64(utf8.RuneCountInString(tick.Label)) / 2
+		if center-halfWidth < free || center+halfWidth > pictureWidth {
+			return false
+		}
+		free = center + halfWidth + labelGap
+	}
+
+	return true
 }

@@ -1,6 +1,7 @@
 package experiment
 
 import (
+	"encoding/json"
 	"fmt"
 	"math"
 	"math/rand/v2"
@@ -63,12 +64,15 @@ func TestBaselineComparesPairs(t *testing.T) {
 
 		"one step of the latency": {times(6, slow(1, false)), times(6, slow(1.02, false)), "P50 MS | 1000 | +20 | +20 to +20 | 6"},
 		"two steps":               {times(6, slow(1, false)), times(6, slow(1.0404, false)), "P50 MS | 1000 | +40 * | +40 to +40 | 6"},
-		"lower bounds":            {times(6, slow(1, false)), times(6, slow(9, true)), "P50 MS | - | - | inconclusive | 0 of 6"},
+		"lower bounds":            {times(6, slow(1, false)), times(6, slow(9, true)), "P50 MS | 1000 | >=+8000 * | >=+8000 | 6"},
+		"in the baseline":         {times(6, slow(9, true)), times(6, slow(1, false)), "P50 MS | >=9000 | <=-8000 * | <=-8000 | 6"},
+		"on both sides":           {times(6, slow(1, true)), times(6, slow(9, true)), "P50 MS | >=1000 | - | inconclusive | 0 of 6"},
+		"below the baseline":      {times(6, slow(9, false)), times(6, slow(1, true)), "P50 MS | 9000 | >=-8000 | >=-8000 | 6"},
 
 		"one block":         {times(6, lasting(20, 10, 50)), times(6, lasting(20, 11, 55)), "BLOCKS | 10 | +1 | +1 to +1 | 6"},
 		"and its transfers": {times(6, lasting(20, 10, 50)), times(6, lasting(20, 11, 54)), "PER SECOND | 50.0 | +4.0 | +4.0 to +4.0 | 6"},
 		"two blocks":        {times(6, lasting(20, 10, 50)), times(6, lasting(20, 12, 60)), "BLOCKS | 10 | +2 * | +2 to +2 | 6"},
-		"a longer step":     {times(6, lasting(20, 10, 50)), times(6, lasting(40, 20, 70)), "BLOCKS | - | - | inconclusive | 0 of 6"},
+		"a longer step":     {times(6, lasting(20, 10, 50)), times(6, lasting(40, 20, 70)), "BLOCKS | 10 | - | inconclusive | 0 of 6"},
 		"has a rate":        {times(6, lasting(20, 10, 50)), times(6, lasting(40, 20, 70)), "PER SECOND | 50.0 | +20.0 * | +20.0 to +20.0 | 6"},
 	} {
 		if got := cellsOf(paired(tt.baseline, tt.other).Baseline()); !slices.Contains(got, "new | a | "+tt.want) {
@@ -95,7 +99,6 @@ func TestEitherRunCanDropAPair(t *testing.T) {
 
 	for reason, spoil := range map[string]func(*Run){
 		"the generator fell behind": func(r *Run) { r.Rows[0].Load.GeneratorFellBehind = true },
-		"a lower bound":             func(r *Run) { r.Rows[0].Load.P50IsLowerBound = true },
 		"a missing value":           func(r *Run) { r.Rows[0].Load = nil },
 		"a longer step":             func(r *Run) { r.Rows[0].Seconds *= 2 },
 		"a missing step":            func(r *Run) { r.Rows = nil },
@@ -107,6 +110,46 @@ func TestEitherRunCanDropAPair(t *testing.T) {
 		asOther, dropped := counts(sound, spoiled)
 		if asBaseline, _ := counts(spoiled, sound); dropped == 0 || !slices.Equal(asBaseline, asOther) {
 			t.Errorf("%s: the pairs are\n%q in the baseline, and\n%q in the other value", reason, asBaseline, asOther)
+		}
+	}
+}
+
+func TestOnlyAnExactMedianIsANumber(t *testing.T) {
+	exact, bound := reading{seconds: 1}, reading{seconds: 3, isLowerBound: true}
+
+	for want, other := range map[string][]reading{
+		`"pairs":3,"droppedPairs":0,"median":0,"marked"`:                {exact, exact, bound},
+		`"pairs":3,"droppedPairs":0,"medianRange":[2000,null],"marked"`: {exact, bound, bound},
+		`"pairs":1,"droppedPairs":2,"marked"`:                           {exact, {}, {}},
+	} {
+		got, err := json.Marshal(medianDifference([]reading{exact, exact, exact}, other))
+		if err != nil || !strings.Contains(string(got), want) {
+			t.Errorf("got %s and %v, want %s", got, err, want)
+		}
+	}
+}
+
+func TestANoteReplacesAStepWithoutADifference(t *testing.T) {
+	for name, tt := range map[string]struct {
+		last         Row // of the last combination
+		lines, notes int
+	}{
+		"no step differs":   {measured("b", 7, nil), 0, 2},
+		"one value differs": {measured("b", 8, nil), 2, 1},
+		"it has no numbers": {Row{Step: "b"}, 3, 1},
+	} {
+		e := grid(numbered("x", 3))
+		e.HasBaseline = true
+		for i, row := range []Row{measured("b", 7, nil), measured("b", 7, nil), tt.last} {
+			e.Combinations[i].Runs = []Run{passedRun(measured("a", 5, nil), row)}
+		}
+
+		tables := e.Tables()
+		if got := tables[len(tables)-1]; len(got.Lines) != tt.lines || len(got.Notes) != tt.notes {
+			t.Errorf("%s: got %q and %q", name, cellsOf(got), got.Notes)
+		}
+		if got := e.Differences(); len(got) != max(4, 2+tt.lines) {
+			t.Errorf("%s: programs get only %d differences", name, len(got))
 		}
 	}
 }
@@ -155,7 +198,7 @@ func TestErrorRateOfTheBaseline(t *testing.T) {
 				if null.IsMarked {
 					marks++
 				}
-				if found := paired(withMeasure(baseline...), withMeasure(shifted...)).Differences()[0].Interval; found[0] > 3 || found[1] < 3 {
+				if found := paired(withMeasure(baseline...), withMeasure(shifted...)).Differences()[0].interval; found.low > 3 || found.high < 3 {
 					misses++
 				}
 			}
@@ -178,7 +221,7 @@ func TestIntervalOfAMedian(t *testing.T) {
 			values[i] = float64(1 + i)
 		}
 
-		found, ok := medianInterval(values)
+		found, ok := medianInterval(values, values)
 		if ok != (wantRank > 0) || (ok && (found.low != float64(wantRank) || found.high != float64(count+1-wantRank))) {
 			t.Errorf("of %d values, got %+v, want the rank %d", count, found, wantRank)
 		}

@@ -52,6 +52,8 @@ type Key struct{ Color, Label string }
 type Chart struct {
 	Title string
 	SVG   []byte
+
+	ShowsDifference bool // the ranges of two combinations do not overlap
 }
 
 // series is one line: the combinations that differ only in the first factor, from left to right.
@@ -159,7 +161,7 @@ func (p *Panel) add(d drawing, m measure, expected ...measure) {
 	if isConstant {
 		p.Constants = append(p.Constants, m.title+": "+text)
 	} else {
-		p.Charts = append(p.Charts, Chart{m.title, d.draw(m, expected...).Bytes()})
+		p.Charts = append(p.Charts, Chart{m.title, d.draw(m, expected...).Bytes(), d.showsDifference(m)})
 	}
 }
 
@@ -184,6 +186,31 @@ func (d drawing) marks(m measure, s series) (marks []mark) {
 	}
 
 	return marks
+}
+
+// showsDifference reports whether the ranges of two combinations do not overlap in one of the measures.
+func (d drawing) showsDifference(measures ...measure) bool {
+	return slices.ContainsFunc(measures, func(m measure) bool {
+		var marks []mark
+		for _, s := range d.lines {
+			marks = append(marks, d.marks(m, s)...)
+		}
+		return m.hasGap(marks)
+	})
+}
+
+// hasGap reports whether one range lies above another. A range with a lower bound has no upper end, and a gap that only
+// hidden decimals reveal does not count. The decimals of a user's measure all count, because its scale is unknown.
+func (m measure) hasGap(marks []mark) bool {
+	gap := spread{low: math.Inf(1), high: math.Inf(-1)}
+	for _, one := range marks {
+		gap.high = max(gap.high, one.low)
+		if !one.isLowerBound {
+			gap.low = min(gap.low, one.high)
+		}
+	}
+
+	return gap.low < gap.high && (m.isOwn || m.hasRange(gap))
 }
 
 // isEmpty reports whether no run has measured the step.

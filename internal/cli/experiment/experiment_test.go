@@ -98,7 +98,7 @@ func TestWinsCountReplicasAndAllSeeds(t *testing.T) {
 	whole := v1alpha1.Validator{Name: "whole", Stake: 6}
 	stake := map[string]int64{"whole": 6, "split": 1, "split-1": 1}
 
-	e := &Experiment{Factors: []Factor{{Name: "x", Values: []string{"1", "2"}}}, Combinations: []Combination{
+	e := &Experiment{Factors: []Factor{{Name: "validators.split", Values: []string{"1", "2"}}}, Combinations: []Combination{
 		{Levels: Levels{"1"}, Validators: []v1alpha1.Validator{whole}, Runs: []Run{
 			run(map[string]int64{"whole": 6}, map[string]int64{"whole": 0}),
 		}},
@@ -141,6 +141,39 @@ func TestWinsAppearWheneverTwoEntriesHaveStake(t *testing.T) {
 		e := &Experiment{Combinations: []Combination{c}}
 		if got := cellsOf(e.Wins()); !slices.Equal(got, tt.want) {
 			t.Errorf("%s: got %q, want %q", name, got, tt.want)
+		}
+	}
+}
+
+func TestWinsAreOmittedIfOnlyLuckMovesThem(t *testing.T) {
+	unchanged := func(*Row) {}
+
+	for name, tt := range map[string]struct {
+		change  func(*Row)
+		isShown bool
+	}{
+		"latency":                  {unchanged, false},
+		"steps.builder.for":        {unchanged, false},
+		"steps.slow.delay.by":      {unchanged, false},
+		"consensus.proposeTimeout": {func(r *Row) { r.FailedRounds = 1 }, true},
+		"load.rate":                {func(r *Row) { r.Stake["b-1"]++ }, true},
+		"validators.a.region":      {unchanged, true},
+		"builder.when":             {unchanged, true},
+		"image":                    {unchanged, true},
+		"program":                  {unchanged, true},
+		"steps.outage.stop":        {unchanged, true},
+	} {
+		e := grid(numbered("other", 1), numbered(name, 2))
+		for i := range e.Combinations {
+			c := &e.Combinations[i]
+			c.Validators = []v1alpha1.Validator{{Name: "a", Stake: 5}, {Name: "b", Stake: 2, Replicas: new(int32(2))}}
+			c.Runs[0].Rows[0].Stake = map[string]int64{"a": 5, "b": 2, "b-1": 2}
+		}
+		tt.change(&e.Combinations[1].Runs[0].Rows[0])
+
+		panels, _ := e.Panels()
+		if got := cellsOf(e.Wins()); (len(got) > 0) != tt.isShown || panels[0].HasStakes != tt.isShown {
+			t.Errorf("%s: got %q, and charts of wins: %v", name, got, panels[0].HasStakes)
 		}
 	}
 }
@@ -220,6 +253,46 @@ func TestLinesFollowTheFirstFactor(t *testing.T) {
 
 	if want := [][]float64{{0, 5}, {50, 9}, {1000, 1}, {0, 7}, {50, 11}, {1000, 3}}; !reflect.DeepEqual(got, want) {
 		t.Errorf("got the points %v, want %v", got, want)
+	}
+}
+
+func TestAxisHasTheValuesWhereTheyFit(t *testing.T) {
+	for values, want := range map[string]string{
+		"200ms,0,50ms": "0,50ms,200ms",
+		"1,4,16":       "1,4,16",
+		"1ms,2ms,1s":   "0,200,400,600,800,1000",
+		"pool.size >= 1,pool.size >= 5,pool.size >= 25": "pool.size >= 1,pool.size >= 5,pool.size >= 25",
+		"a," + strings.Repeat("b", 30):                  "#1,#2",
+	} {
+		var labels []string
+		for _, tick := range newAxis(Factor{"x", strings.Split(values, ",")}).ticks {
+			labels = append(labels, tick.Label)
+		}
+		if got := strings.Join(labels, ","); got != want {
+			t.Errorf("%s: got the labels %s, want %s", values, got, want)
+		}
+	}
+}
+
+func TestAChartShowsADifferenceIfTwoRangesDoNotOverlap(t *testing.T) {
+	bound := func(seconds float64) reading { return reading{seconds: seconds, isLowerBound: true} }
+
+	for name, tt := range map[string]struct {
+		first, second []reading
+		want          bool
+	}{
+		"a gap":               {[]reading{{seconds: 1}, {seconds: 2}}, []reading{{seconds: 3}, {seconds: 4}}, true},
+		"they touch":          {[]reading{{seconds: 1}, {seconds: 2}}, []reading{{seconds: 2}, {seconds: 4}}, false},
+		"a hidden gap":        {[]reading{{seconds: 1}, {seconds: 2}}, []reading{{seconds: 2.0001}, {seconds: 4}}, false},
+		"a lower bound above": {[]reading{{seconds: 1}}, []reading{bound(3)}, true},
+		"a lower bound below": {[]reading{bound(1)}, []reading{{seconds: 3}}, false},
+	} {
+		for _, e := range []*Experiment{pairedReadings(tt.first, tt.second), pairedReadings(tt.second, tt.first)} {
+			panels, _ := e.Panels()
+			if got := panels[0].Charts; len(got) != 1 || got[0].ShowsDifference != tt.want {
+				t.Errorf("%s: got %d charts, want one with ShowsDifference %v", name, len(got), tt.want)
+			}
+		}
 	}
 }
 

@@ -13,11 +13,15 @@ import "math"
 const maxErrorRate = 0.05
 
 // interval contains the true median, except with the probability errorRate.
-type interval struct{ low, high, errorRate float64 }
+type interval struct {
+	span
+	errorRate float64
+}
 
-// medianInterval returns the narrowest interval within maxErrorRate, and whether the sorted values are enough for one.
-func medianInterval(sorted []float64) (found interval, ok bool) {
-	n := len(sorted)
+// medianInterval returns the narrowest interval within maxErrorRate, and whether the values are enough for one.
+// It takes their sorted ends, so the interval contains the one that the true values would give.
+func medianInterval(lows, highs []float64) (found interval, ok bool) {
+	n := len(lows)
 
 	var errorRate float64
 	for skipped := range n / 2 { // at each end
@@ -25,7 +29,7 @@ func medianInterval(sorted []float64) (found interval, ok bool) {
 		if errorRate > maxErrorRate {
 			break
 		}
-		found, ok = interval{low: sorted[skipped], high: sorted[n-1-skipped], errorRate: errorRate}, true
+		found, ok = interval{span{lows[skipped], highs[n-1-skipped]}, errorRate}, true
 	}
 
 	return found, ok

@@ -194,7 +194,7 @@ func (d drawing) regionPanel(title string, regions []string) Panel {
 			c.Left = shiftedLeft(i, len(measures))
 			drawSeries(c, colors[i], d.marks(regional, d.lines[0]))
 		}
-		p.Charts = append(p.Charts, Chart{m.title, c.Bytes()})
+		p.Charts = append(p.Charts, Chart{m.title, c.Bytes(), d.showsDifference(measures...)})
 	}
 
 	return p

@@ -15,8 +15,22 @@ import (
 // RateFactor is the name of the factor for the rate of the load.
 const RateFactor = "load.rate"
 
-// sustainedPercent of the offered transfers must be committed in a step, less those of one block, which may be under way.
-const sustainedPercent = 95
+const (
+	// sustainedPercent of the offered transfers must be committed in a step, less those of one block, which may be under way.
+	sustainedPercent = 95
+	// minCreditedBlocks is the number of blocks from which that one block adds at most 5 % to a step.
+	minCreditedBlocks = 20
+)
+
+// rateOutcome is what one run shows about a rate.
+type rateOutcome int
+
+const (
+	rateSustained rateOutcome = iota + 1
+	rateMissed
+	rateNotOffered // the generator fell behind
+	stepTooShort
+)
 
 // ramp is the combinations that differ only in the rate, from the lowest to the highest.
 type ramp struct {
@@ -71,12 +85,37 @@ func (e *Experiment) calmSteps() (steps []int) {
 	return steps
 }
 
-// isSustained reports whether the blocks of a step had the transfers that a rate offers in its time.
-func isSustained(r Row, rate int) bool {
+// judgeRate compares the transfers in the blocks of a step with those that a rate offers in its time.
+//
+// With few blocks, the outcome can depend on where the step ends between two of them. For example, two blocks of 100 in 10 s
+// fit both a network that is full at 20 per second, and one that keeps up with 30 and is about to commit its third block.
+func judgeRate(r Row, rate int) rateOutcome {
 	committed := r.committedInStep()
 	offered := float64(rate) * r.Seconds
+	required := offered * sustainedPercent / 100
 
-	return committed > 0 && committed+r.transfersPerBlock() >= offered*sustainedPercent/100
+	isSustained := committed > 0 && committed+r.transfersPerBlock() >= required
+	mayBeSustained := isSustained
+	if r.Blocks < minCreditedBlocks {
+		// The backlog of an earlier step can fill a block at the very start, which adds as much as the credit.
+		hasBacklog := float64(r.Load.Waiting) > r.transfersPerBlock()+offered-required
+		isSustained = committed >= required && !hasBacklog
+
+		// Without a backlog, such a block is almost empty instead. So the next one can exceed the mean.
+		nextBlock := committed / float64(max(1, r.Blocks-1))
+		mayBeSustained = committed+nextBlock >= required
+	}
+
+	switch {
+	case isSustained:
+		return rateSustained
+	case r.generatorFellBehind():
+		return rateNotOffered
+	case mayBeSustained:
+		return stepTooShort
+	default:
+		return rateMissed
+	}
 }
 
 // highestSustained returns a text such as "200, but not 400" or "at least 400". All lower rates are sustained, too.
@@ -86,20 +125,23 @@ func (r ramp) highestSustained(step int) string {
 		rows := slices.DeleteFunc(c.rowsOf(step), func(row Row) bool { return !row.hasRate() })
 		rate := r.rates[i]
 
-		hasMissed := slices.ContainsFunc(rows, func(row Row) bool { return !isSustained(row, rate) && !row.generatorFellBehind() })
-		wasNotOffered := slices.ContainsFunc(rows, func(row Row) bool { return !isSustained(row, rate) && row.generatorFellBehind() })
+		has := func(o rateOutcome) bool {
+			return slices.ContainsFunc(rows, func(row Row) bool { return judgeRate(row, rate) == o })
+		}
 		mayBeCutShort := slices.ContainsFunc(rows, func(row Row) bool { return row.Verdict != v1alpha1.VerdictPassed })
 		isUnknown := len(rows) == 0 || len(rows) < len(c.Runs) || mayBeCutShort
 
 		switch {
-		case hasMissed && i == 0:
+		case has(rateMissed) && i == 0:
 			return fmt.Sprint("below ", rate)
-		case hasMissed:
+		case has(rateMissed):
 			return fmt.Sprintf("%d, but not %d", r.rates[i-1], rate)
-		case wasNotOffered:
+		case has(rateNotOffered):
 			return fmt.Sprintf("%s (%s at %d)", highest, generatorMark, rate)
 		case isUnknown:
 			return highest
+		case has(stepTooShort):
+			return fmt.Sprintf("%s (%d needs a longer step, with %d blocks)", highest, rate, minCreditedBlocks)
 		}
 
 		highest = fmt.Sprint("at least ", rate)
@@ -120,8 +162,8 @@ func (e *Experiment) SustainedRates() Table {
 		}
 	}
 
-	const format = "A rate is sustained if each run commits %d %% of it, less one block, and so do all lower rates."
-	t.Legend = []string{fmt.Sprintf(format, sustainedPercent)}
+	const format = "A rate is sustained if each run commits %d %% of it and of all lower rates. A step with %d blocks may lack one more."
+	t.Legend = []string{fmt.Sprintf(format, sustainedPercent, minCreditedBlocks)}
 	return t
 }
 
@@ -142,7 +184,7 @@ func (e *Experiment) SaturationPanels() (panels []Panel) {
 			}
 
 			for _, m := range []measure{p50, p99} {
-				p.Charts = append(p.Charts, Chart{m.title, drawSaturation(lines, m, step)})
+				p.Charts = append(p.Charts, saturationChart(lines, m, step))
 			}
 			panels = append(panels, p)
 		}
@@ -151,7 +193,7 @@ func (e *Experiment) SaturationPanels() (panels []Panel) {
 	return panels[:min(len(panels), maxPanels)]
 }
 
-func drawSaturation(lines []ramp, m measure, step int) []byte {
+func saturationChart(lines []ramp, m measure, step int) Chart {
 	marks := make([][]mark, len(lines))
 	highestRate := 1.0
 	for i, r := range lines {
@@ -174,5 +216,5 @@ func drawSaturation(lines []ramp, m measure, step int) []byte {
 	for i := range lines {
 		drawSeries(c, colors[i], marks[i])
 	}
-	return c.Bytes()
+	return Chart{m.title, c.Bytes(), m.hasGap(slices.Concat(marks...))}
 }

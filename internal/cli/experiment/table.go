@@ -30,6 +30,7 @@ type Table struct {
 	Title  string
 	Header []string
 	Lines  []Line
+	Notes  []string // results that need no columns
 	Legend []string
 }
 
@@ -42,11 +43,11 @@ type Line struct {
 // Failure describes the first run of a combination that has not passed.
 type Failure struct{ Text, Replay, Logs string }
 
-// Tables returns those that have lines.
+// Tables returns those that have lines or notes.
 func (e *Experiment) Tables() []Table {
 	all := slices.Concat([]Table{e.Table()}, e.RegionTables(), []Table{e.Wins(), e.Baseline(), e.SustainedRates()})
 
-	return slices.DeleteFunc(all, func(t Table) bool { return len(t.Lines) == 0 })
+	return slices.DeleteFunc(all, func(t Table) bool { return len(t.Lines) == 0 && len(t.Notes) == 0 })
 }
 
 // Table has a line for each combination and step. The final check has one only if it has not passed.

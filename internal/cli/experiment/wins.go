@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/manifest/topology"
@@ -33,7 +34,7 @@ func (c *Combination) share(entry string, counts map[string]int64) (sample, bool
 	}
 
 	var own, total float64
-	for _, name := range topology.ValidatorNames(&v1alpha1.PosNetworkSpec{Validators: c.Validators[i : i+1]}) {
+	for _, name := range c.replicaNames(i) {
 		own += float64(counts[name])
 	}
 	for _, count := range counts {
@@ -43,8 +44,12 @@ func (c *Combination) share(entry string, counts map[string]int64) (sample, bool
 	return sample{value: 100 * own / total, total: total}, total > 0
 }
 
+// replicaNames returns the validators of an entry of spec.validators.
+func (c *Combination) replicaNames(entry int) []string {
+	return topology.ValidatorNames(&v1alpha1.PosNetworkSpec{Validators: c.Validators[entry : entry+1]})
+}
+
 // rivals returns the entries of spec.validators that have stake at some time. A single one wins all blocks, so it has no rival.
-// Equal stakes are no reason to omit the wins, because a builder rule or a timeout changes them, too.
 func (e *Experiment) rivals() (entries []string) {
 	for i := range e.Combinations {
 		c := &e.Combinations[i]
@@ -71,8 +76,51 @@ func (c *Combination) hasStake(entry string) bool {
 	return false
 }
 
+// winsMatter reports whether the experiment can move the wins away from the stakes of the spec. Otherwise they show only luck.
+func (e *Experiment) winsMatter() bool {
+	isDisturbed := func(c Combination) bool { return c.disturbsWins() }
+
+	return slices.ContainsFunc(e.Factors, Factor.concernsWins) || slices.ContainsFunc(e.Combinations, isDisturbed)
+}
+
+// neutralStepFields are the ends of the paths that name no validator. Each other field of a step is a fault or an edit.
+var neutralStepFields = []string{".for", ".until", ".always", ".after", ".probe", ".delay.by"}
+
+func (f Factor) concernsWins() bool {
+	field, _, _ := strings.Cut(f.Name, ".")
+	if field == "steps" {
+		return !slices.ContainsFunc(neutralStepFields, func(end string) bool { return strings.HasSuffix(f.Name, end) })
+	}
+
+	return slices.Contains([]string{"validators", "builder", "image", "program"}, field)
+}
+
+// disturbsWins reports whether a round has failed, or a stake has changed.
+func (c *Combination) disturbsWins() bool {
+	initial := map[string]int64{}
+	for i, v := range c.Validators {
+		for _, name := range c.replicaNames(i) {
+			initial[name] = v.Stake
+		}
+	}
+
+	isDisturbed := func(r Row) bool {
+		for name, stake := range r.Stake {
+			if stake != initial[name] {
+				return true
+			}
+		}
+		return r.FailedRounds > 0
+	}
+	return slices.ContainsFunc(c.Runs, func(run Run) bool { return slices.ContainsFunc(run.Rows, isDisturbed) })
+}
+
 // shownRivals returns those whose wins differ most from their stake, in the order of the spec, and the number of the others.
 func (e *Experiment) shownRivals() (shown []string, omitted int) {
+	if !e.winsMatter() {
+		return nil, 0
+	}
+
 	rivals := e.rivals()
 	if len(rivals) <= maxRivals {
 		return rivals, 0
@@ -104,7 +152,7 @@ func (e *Experiment) largestGap(entry string) (gap float64) {
 	return gap
 }
 
-// Wins compares the blocks that the entries of spec.validators have won with their stakes. It has no lines unless two have stake.
+// Wins compares the blocks that the entries of spec.validators have won with their stakes. See shownRivals for its columns.
 func (e *Experiment) Wins() Table {
 	rivals, omitted := e.shownRivals()
 	t := Table{Title: "Stakes and wins", Header: header(e.Factors, rivals...)}

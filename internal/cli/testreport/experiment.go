@@ -12,6 +12,9 @@ import (
 // maxTableLines limits a table in a page. The terminal and the CSV have all lines.
 const maxTableLines = 1000
 
+// maxTableWidth is the number of characters beyond which a table in the terminal is split.
+const maxTableWidth = 120
+
 // CSV returns the results of all runs as one file.
 func CSV(runs []*Run) ([]byte, error) {
 	var factors []experiment.Factor
@@ -29,8 +32,10 @@ func CSV(runs []*Run) ([]byte, error) {
 // FinishExperiment prints the tables of an experiment, and its verdict.
 func (p *Progress) FinishExperiment(r *Run) {
 	for _, t := range r.Experiment.Tables() {
-		for _, line := range experimentLines(t) {
-			p.Print("%s", line)
+		for _, part := range t.Split(maxTableWidth) {
+			for _, line := range experimentLines(part) {
+				p.Print("%s", line)
+			}
 		}
 	}
 
@@ -58,7 +63,10 @@ func experimentLines(t experiment.Table) []string {
 		}
 	}
 
-	for _, text := range t.Legend {
+	if len(lines) == 0 { // a table begins with an empty line, also if it has only notes
+		lines = []string{""}
+	}
+	for _, text := range slices.Concat(t.Notes, t.Legend) {
 		lines = append(lines, "  "+text)
 	}
 	return lines
@@ -89,7 +97,8 @@ func (r *Run) Outcome() string {
 
 // experimentView is an experiment on a page.
 type experimentView struct {
-	Panels        []experiment.Panel
+	Panels        []experiment.Panel // with the charts that show a difference
+	FoldedPanels  []experiment.Panel // with all else
 	OmittedPanels int
 	Tables        []tableView
 }
@@ -103,7 +112,9 @@ func newExperimentView(e *experiment.Experiment) *experimentView {
 	v := &experimentView{}
 	panels, omitted := e.Panels()
 	regionPanels, omittedOfRegions := e.RegionPanels()
-	v.Panels = slices.Concat(e.SaturationPanels(), panels, regionPanels)
+	for _, p := range slices.Concat(e.SaturationPanels(), panels, regionPanels) {
+		v.add(p)
+	}
 	v.OmittedPanels = omitted + omittedOfRegions
 
 	for _, t := range e.Tables() {
@@ -113,6 +124,26 @@ func newExperimentView(e *experiment.Experiment) *experimentView {
 		v.Tables = append(v.Tables, tableView{Table: t, OmittedLines: omittedLines})
 	}
 	return v
+}
+
+// add divides a panel into its open and its folded part.
+func (v *experimentView) add(p experiment.Panel) {
+	open, folded := p, p
+	open.Charts, open.Constants, folded.Charts = nil, nil, nil
+	for _, c := range p.Charts {
+		if c.ShowsDifference {
+			open.Charts = append(open.Charts, c)
+		} else {
+			folded.Charts = append(folded.Charts, c)
+		}
+	}
+
+	if len(open.Charts) > 0 {
+		v.Panels = append(v.Panels, open)
+	}
+	if len(folded.Charts) > 0 || len(folded.Constants) > 0 {
+		v.FoldedPanels = append(v.FoldedPanels, folded)
+	}
 }
 
 // inlineSVG marks a chart as safe. Package plot has escaped its texts.
