@@ -77,6 +77,22 @@ func TestTableSummarizesTheSeeds(t *testing.T) {
 	}
 }
 
+func TestSplitKeepsPercentilesTogether(t *testing.T) {
+	whole := Table{Header: []string{"STEP", "BLOCKS", "P50 MS", "P99 MS"}, Lines: []Line{{Cells: []string{"a", "1", "2", "3"}}}}
+
+	for width, want := range map[int][]string{
+		30: {"a | 1 | 2 | 3"}, 29: {"a | 1", "a | 2 | 3"}, 21: {"a | 1", "a | 2", "a | 3"}, 13: {"a | 1 | 2 | 3"},
+	} {
+		var got []string
+		for _, part := range whole.Split(width) {
+			got = append(got, cellsOf(part)...)
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("in %d characters, got %q, want %q", width, got, want)
+		}
+	}
+}
+
 func TestStepsOfUnequalLengthShowIt(t *testing.T) {
 	short, long := measured("a", 5, nil), measured("a", 9, nil)
 	short.Seconds = 2.1

@@ -2,6 +2,7 @@ package experiment
 
 import (
 	"slices"
+	"strings"
 	"unicode/utf8"
 
 	"github.com/posnet/posnet/internal/basics/printable"
@@ -10,7 +11,7 @@ import (
 // columnGap is the number of spaces before each column in a terminal.
 const columnGap = 2
 
-// Split divides the columns among as few tables as fit a width. Each table repeats the columns that name a line. The first one has
+// Split divides the columns among tables that fit a width. Each table repeats the columns that name a line. The first one has
 // the failures, and the last one has the notes and the legend. A table stays whole if no division fits.
 func (t Table) Split(maxWidth int) (parts []Table) {
 	keys := t.keyColumns()
@@ -25,14 +26,8 @@ func (t Table) Split(maxWidth int) (parts []Table) {
 		return []Table{t}
 	}
 
-	// Less room evens the parts out, so that the last one is no single column.
-	count := len(packColumns(widths, room))
-	for room > slices.Max(widths) && len(packColumns(widths, room-1)) == count {
-		room--
-	}
-
 	from := keys
-	for _, size := range packColumns(widths, room) {
+	for _, size := range packColumns(t.Header[keys:], widths, room) {
 		pick := func(cells []string) []string { return slices.Concat(cells[:keys], cells[from:from+size]) }
 
 		part := Table{Title: t.Title, Header: pick(t.Header)}
@@ -46,7 +41,9 @@ func (t Table) Split(maxWidth int) (parts []Table) {
 	for i, line := range t.Lines {
 		parts[0].Lines[i].Failure = line.Failure
 	}
-	parts[count-1].Notes, parts[count-1].Legend = t.Notes, t.Legend
+
+	last := &parts[len(parts)-1]
+	last.Notes, last.Legend = t.Notes, t.Legend
 	return parts
 }
 
@@ -72,11 +69,18 @@ func (t Table) columnWidths() []int {
 	return widths
 }
 
-// packColumns fills one part after the other, and returns the number of columns in each.
-func packColumns(widths []int, room int) (sizes []int) {
+// packColumns fills one part after the other, and returns the number of columns in each. A median stays next to its
+// 99th percentile, if a part has room for both.
+func packColumns(header []string, widths []int, room int) (sizes []int) {
 	var left int
-	for _, width := range widths {
-		if width > left {
+	for i, width := range widths {
+		needed := width
+		precedesP99 := i+1 < len(header) && strings.HasSuffix(header[i+1], p99.header)
+		if precedesP99 && width+widths[i+1] <= room {
+			needed += widths[i+1]
+		}
+
+		if needed > left {
 			sizes = append(sizes, 0)
 			left = room
 		}
