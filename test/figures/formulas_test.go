@@ -86,7 +86,8 @@ func TestOverloadedNetworkCommitsItsCapacity(t *testing.T) {
 		s.builder["maxRecords"] = perBlock
 		s.interval = millisecondsBetween(rng, 250, 400)
 
-		capacity := float64(perBlock) / s.interval.Seconds()
+		// A proposer waits for the interval after a commit, and its block then takes three message delays.
+		capacity := float64(perBlock) / (s.interval + 3*s.latency).Seconds()
 		s.rate = int(1.5 * capacity)
 
 		forSpellings(t, s, func(t *testing.T, s study) {
