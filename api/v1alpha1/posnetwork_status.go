@@ -259,6 +259,10 @@ type ValidatorStatus struct {
 	// +optional
 	Region string `json:"region,omitempty"`
 
+	// bandwidth of the node, by the spec. The condition Ready says whether all nodes apply theirs.
+	// +optional
+	Bandwidth string `json:"bandwidth,omitempty"`
+
 	// host is the machine (a Node of Kubernetes) on which the node runs, or has last run. A local volume stays there.
 	// +optional
 	Host string `json:"host,omitempty"`

@@ -100,6 +100,12 @@ type TestLoad struct {
 	// +kubebuilder:validation:Maximum=10000
 	Rate int32 `json:"rate"`
 
+	// dataBytes is the size of the random data in each transfer. The network's ledger.maxDataBytes must allow it.
+	// +optional
+	// +kubebuilder:validation:Minimum=0
+	// +kubebuilder:validation:Maximum=4096
+	DataBytes int32 `json:"dataBytes,omitempty"`
+
 	// image of the load generator's pod. The default is spec.image of the network. It has no effect on a laptop.
 	// +optional
 	// +kubebuilder:validation:MinLength=1

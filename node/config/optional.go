@@ -4,6 +4,8 @@ import (
 	"errors"
 	"io/fs"
 	"path/filepath"
+
+	"github.com/posnet/posnet/node/types"
 )
 
 // PeersDir returns the directory of the peers file, or else of the configuration file.
@@ -29,4 +31,10 @@ func readOptional[T any](f *File, name, subject string) (content T, err error) {
 
 	err = decode(data, path, subject, &content)
 	return content, err
+}
+
+// hashOfFile returns a short hash, which tells two versions of a file apart.
+func hashOfFile(content []byte) string {
+	const digits = 16
+	return types.SumHash(content).String()[:digits]
 }

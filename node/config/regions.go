@@ -3,8 +3,6 @@ package config
 import (
 	"fmt"
 	"time"
-
-	"github.com/posnet/posnet/node/types"
 )
 
 // RegionsFile is the name of an optional file with Regions, next to the FirstStartFile. It is a separate file for the same reasons.
@@ -53,9 +51,7 @@ func (r Regions) Hash() string {
 	if r.IsEmpty() {
 		return ""
 	}
-
-	const digits = 16
-	return types.SumHash(r.Encode()).String()[:digits]
+	return hashOfFile(r.Encode())
 }
 
 // ReadRegions reads the RegionsFile. A missing file is a network without regions.

@@ -2288,6 +2288,17 @@ spec:
                   description: Validator is a validator, or several with the same
                     stake. Without a stake it is a full node.
                   properties:
+                    bandwidth:
+                      description: bandwidth limits what the validator, and each replica,
+                        sends to other nodes per second, on all its links together.
+                        It is from 1Mbit to 100Gbit, such as 20Mbit. Clients are not
+                        limited. A change does not restart the node.
+                      maxLength: 20
+                      type: string
+                      x-kubernetes-validations:
+                      - message: a bandwidth is a number with the unit kbit, Mbit
+                          or Gbit, such as 20Mbit
+                        rule: self.matches('^[0-9]{1,9}([.][0-9]{1,3})? ?[kMG](bit|bps|bit/s)$')
                     builder:
                       description: builder overrides fields of spec.builder for this
                         validator.
@@ -4297,6 +4308,10 @@ spec:
                     backfillObstacle:
                       description: backfillObstacle is the reason that the node reports
                         while backfill is Blocked.
+                      type: string
+                    bandwidth:
+                      description: bandwidth of the node, by the spec. The condition
+                        Ready says whether all nodes apply theirs.
                       type: string
                     cannotRestart:
                       description: cannotRestart says why a new pod of the node would

@@ -72,6 +72,13 @@ spec:
                 description: load sends transfers from the first step until the last
                   one has ended.
                 properties:
+                  dataBytes:
+                    description: dataBytes is the size of the random data in each
+                      transfer. The network's ledger.maxDataBytes must allow it.
+                    format: int32
+                    maximum: 4096
+                    minimum: 0
+                    type: integer
                   image:
                     description: image of the load generator's pod. The default is
                       spec.image of the network. It has no effect on a laptop.

@@ -126,6 +126,8 @@ type Status struct {
 
 	// Regions are those by which the node delays its messages. It is absent if the node's program does not know regions.
 	Regions *Regions `json:"regions,omitempty"`
+	// Bandwidth is the limit of what the node sends. It is absent if the node's program does not know bandwidths.
+	Bandwidth *Bandwidth `json:"bandwidth,omitempty"`
 }
 
 // Advanced returns AdvancedSeconds as a duration.
@@ -256,6 +258,8 @@ type Validator struct {
 
 	// Region is its current region, also in a response for an earlier height. It is absent in a network without regions.
 	Region string `json:"region,omitempty"`
+	// BitsPerSecond is its current bandwidth. It is absent without a limit.
+	BitsPerSecond uint64 `json:"bitsPerSecond,omitempty"`
 }
 
 // Peers is the response of op peers.
@@ -290,6 +294,8 @@ type Peer struct {
 
 	// Region is that of the peer, as this node applies it. It is absent in a network without regions.
 	Region string `json:"region,omitempty"`
+	// BitsPerSecond is the bandwidth of the peer. It is absent without a limit.
+	BitsPerSecond uint64 `json:"bitsPerSecond,omitempty"`
 }
 
 // PoolSize is an event of the topic pool.

@@ -522,6 +522,8 @@ export interface Peer {
   suspended?: boolean;
   /** Region is that of the peer, as this node applies it. It is absent in a network without regions. */
   region?: string;
+  /** BitsPerSecond is the bandwidth of the peer. It is absent without a limit. */
+  bitsPerSecond?: number;
 }
 
 /** Proof is the response of op proof. */
@@ -1193,6 +1195,28 @@ export interface Status {
     /** of the regions of all nodes and their round trips; each edit of them changes it */
     hash?: string;
   };
+  /** Bandwidth is the limit of what the node sends. It is absent if the node's program does not know bandwidths. */
+  bandwidth?: {
+    /** of the bandwidths of all nodes; each edit of them changes it */
+    hash?: string;
+    /** Uplink is absent if this node has no limit. */
+    uplink?: {
+      bitsPerSecond: number;
+      /** Since is when the counters began, and Time is when they were read. Both are by the node's own clock. */
+      since: string;
+      time: string;
+      /** with all framing */
+      sentBytes: number;
+      /** BusySeconds is how long the line was sending. Its growth, divided by that of Time, is the used share of the capacity. */
+      busySeconds: number;
+      /** LongestWaits has the waits that no later one has exceeded, the oldest first. So the longest wait since some time is that of
+       * the first entry that has ended after it. A message that still waits counts as ending at Time. */
+      longestWaits?: {
+        end: string;
+        seconds: number;
+      }[];
+    };
+  };
 }
 
 /** TestResult is the outcome of one statistical test. */
@@ -1248,6 +1272,8 @@ export interface ValidatorStatus {
   voteHeight?: number;
   /** Region is its current region, also in a response for an earlier height. It is absent in a network without regions. */
   region?: string;
+  /** BitsPerSecond is its current bandwidth. It is absent without a limit. */
+  bitsPerSecond?: number;
 }
 
 /** ValidatorSetChange is a height after which the validators change. */
