@@ -214,6 +214,10 @@ type TestStepStatus struct {
 	// +optional
 	// +listType=atomic
 	LatencyByRegion []TestRegionLatency `json:"latencyByRegion,omitempty"`
+
+	// busiestUplink is absent if no node has a bandwidth.
+	// +optional
+	BusiestUplink *TestUplink `json:"busiestUplink,omitempty"`
 }
 
 // TestFinality describes how long the blocks of a step took from the time in their headers to their first commit at any node.
@@ -434,6 +438,10 @@ type TestNodeCounters struct {
 	// evidenceHeight is the height up to which evidence against the validator is not new.
 	// +optional
 	EvidenceHeight int64 `json:"evidenceHeight,omitempty"`
+
+	// uplink is absent if the node has had no bandwidth.
+	// +optional
+	Uplink TestUplinkCounters `json:"uplink,omitzero"`
 }
 
 // TestLoadCounters are the last observed counters of a load generator.

@@ -830,6 +830,33 @@ spec:
                           description: missed turns since the genesis.
                           format: int64
                           type: integer
+                        uplink:
+                          description: uplink is absent if the node has had no bandwidth.
+                          properties:
+                            busyTime:
+                              description: busyTime is how long it was sending in
+                                the current step, also before a restart of the node.
+                              type: string
+                            longestWait:
+                              description: longestWait is that of a message in the
+                                current step.
+                              type: string
+                            since:
+                              description: since is when the node began to count,
+                                by its own clock. Another value means that it has
+                                begun again.
+                              format: date-time
+                              type: string
+                            time:
+                              description: time is when it read the counters, by the
+                                same clock.
+                              format: date-time
+                              type: string
+                            totalBusyTime:
+                              description: totalBusyTime is how long the line was
+                                sending between these two.
+                              type: string
+                          type: object
                         won:
                           description: won blocks since the genesis.
                           format: int64
@@ -1050,6 +1077,29 @@ spec:
                             type: string
                         required:
                         - time
+                        type: object
+                      busiestUplink:
+                        description: busiestUplink is absent if no node has a bandwidth.
+                        properties:
+                          busyTime:
+                            description: busyTime is how long its line was sending.
+                              Divided by period, it is the used share of the capacity.
+                            type: string
+                          longestWait:
+                            description: longestWait is the longest time from when
+                              the node queued a message until its last byte had left.
+                              A message that still waits counts with its age.
+                            type: string
+                          node:
+                            description: node is the name of the validator or full
+                              node.
+                            type: string
+                          period:
+                            description: period is the time from the step's start
+                              to its last observation. It is never less than busyTime.
+                            type: string
+                        required:
+                        - node
                         type: object
                       confirmTime:
                         description: confirmTime is when the nodes last confirmed
@@ -1536,6 +1586,28 @@ spec:
                           type: string
                       required:
                       - time
+                      type: object
+                    busiestUplink:
+                      description: busiestUplink is absent if no node has a bandwidth.
+                      properties:
+                        busyTime:
+                          description: busyTime is how long its line was sending.
+                            Divided by period, it is the used share of the capacity.
+                          type: string
+                        longestWait:
+                          description: longestWait is the longest time from when the
+                            node queued a message until its last byte had left. A
+                            message that still waits counts with its age.
+                          type: string
+                        node:
+                          description: node is the name of the validator or full node.
+                          type: string
+                        period:
+                          description: period is the time from the step's start to
+                            its last observation. It is never less than busyTime.
+                          type: string
+                      required:
+                      - node
                       type: object
                     confirmTime:
                       description: confirmTime is when the nodes last confirmed the
