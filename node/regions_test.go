@@ -48,7 +48,7 @@ func TestRegionsFollowTheirFile(t *testing.T) {
 	o := soleValidator()
 	o.Logger = slog.New(slog.NewTextHandler(&log, nil))
 	path := openConfigFile(t, &o)
-	read := regionsReader(o)
+	read := fileReader(o, "regions", (*config.File).ReadRegions)
 
 	europe, japan := regionsOfAlice("europe").Encode(), regionsOfAlice("japan").Encode()
 	for _, step := range []struct {

@@ -63,6 +63,7 @@ func (m *Mesh) SetFaults(faults map[types.PublicKey]Fault) {
 		if m.updateFault(p); p.fault.Load().Fault != before {
 			changed = append(changed, p)
 			p.wakeWriters()
+			m.dropIfDisconnected(p)
 		}
 	}
 	m.mu.Unlock()
@@ -90,6 +91,15 @@ func (p *peer) wakeWriters() {
 	for _, l := range p.links {
 		if l != nil {
 			l.queue.signal()
+		}
+	}
+}
+
+// dropIfDisconnected frees the line of the messages to a peer that a fault disconnects. The caller holds m.mu.
+func (m *Mesh) dropIfDisconnected(p *peer) {
+	for _, l := range p.links {
+		if l != nil && p.currentFault().Disconnected {
+			m.shaper.drop(l)
 		}
 	}
 }

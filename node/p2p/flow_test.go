@@ -132,7 +132,7 @@ func TestQueue(t *testing.T) {
 			if rapid.IntRange(0, 3).Draw(t, "what") > 0 {
 				m := message{kind: Kind(i), payload: make([]byte, rapid.SampledFrom([]int{0, 1, 100, batchBytes / 2, 2 * batchBytes}).Draw(t, "size"))}
 				fits := len(list) == 0 || len(list) < q.prompt.limits.messages && bytesOf(list)+entryHeaderBytes+len(m.payload) <= q.prompt.limits.bytes
-				if got := q.put(m); got != fits {
+				if got := q.put(m, time.Now()); got != fits {
 					t.Fatalf("put returned %v with %d messages of %d bytes waiting", got, len(list), bytesOf(list))
 				} else if got {
 					list = append(list, m)
@@ -159,8 +159,8 @@ func TestQueue(t *testing.T) {
 func TestQueueReleasesMemory(t *testing.T) {
 	q := newQueue(BulkLink)
 	for range 10_000 {
-		q.put(message{kind: KindRecords, payload: make([]byte, 100)})
-		q.put(message{kind: KindRecords, payload: make([]byte, 100)})
+		q.put(message{kind: KindRecords, payload: make([]byte, 100)}, time.Now())
+		q.put(message{kind: KindRecords, payload: make([]byte, 100)}, time.Now())
 		q.take(nil, noFault)
 	}
 	if q.prompt.bytes != 0 || len(q.items) != 0 || cap(q.items) > 16 {

@@ -61,8 +61,18 @@ const (
 
 type queueLimit struct{ messages, bytes int }
 
-// queueLimits limit a link's send queue. The link is closed when they are exceeded. An empty queue
-// accepts any message.
+// isFull reports whether a queue with this content refuses a further message.
+func (l queueLimit) isFull(messages, bytes, size int) bool {
+	return messages > 0 && (messages >= l.messages || bytes+size > l.bytes)
+}
+
+// IsFull reports whether a link with this backlog is closed instead of taking a further message of size bytes.
+func (k LinkKind) IsFull(messages, bytes, size int) bool {
+	return queueLimits[k].isFull(messages, bytes, size)
+}
+
+// queueLimits limit a link's send queue, and separately what waits for it in the shaper. The link is closed when they
+// are exceeded. An empty queue accepts any message.
 var queueLimits = [...]queueLimit{
 	// All votes of a hundred validators for ten heights; several proposals of
 	// the largest size.

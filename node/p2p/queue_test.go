@@ -24,7 +24,7 @@ func TestDelayDoesNotFillQueue(t *testing.T) {
 				m.isDelayed = true
 				fault.Delay = delay
 			}
-			if !q.put(m) {
+			if !q.put(m, time.Now()) {
 				t.Fatalf("the queue is full at message %d", i)
 			}
 
@@ -52,7 +52,7 @@ func TestDelayedMessagesAreLimited(t *testing.T) {
 
 		room := min(delayedLimit.messages, delayedLimit.bytes/m.size())
 		for i := range room + 1 {
-			if accepted := q.put(m); accepted != (i < room) {
+			if accepted := q.put(m, time.Now()); accepted != (i < room) {
 				t.Fatalf("message %d of %d bytes: accepted is %v with room for %d", i, size, accepted, room)
 			}
 		}
