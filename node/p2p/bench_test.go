@@ -127,3 +127,32 @@ func BenchmarkVoteDelay(b *testing.B) {
 		})
 	}
 }
+
+// BenchmarkShapedDelay measures what the shaper adds to the latency of a message at 1 Gbit. The line itself takes 2 µs for the
+// vote, 270 µs for the proposal of 1,000 records, and 2,680 µs for that of 10,000.
+func BenchmarkShapedDelay(b *testing.B) {
+	for _, size := range []int{141, 32_470, 320_470} {
+		for _, isLimited := range []bool{false, true} {
+			b.Run(fmt.Sprintf("%d bytes limited %v", size, isLimited), func(b *testing.B) {
+				receiver := &countingHandler{received: make(chan Kind, 1)}
+				sender, to := newBenchPair(b, receiver)
+				if isLimited {
+					sender.SetBandwidth(1e9)
+				}
+
+				var delays []time.Duration
+				payload := make([]byte, size)
+				for b.Loop() {
+					time.Sleep(2 * time.Millisecond) // so that the line and the process are idle
+					began := time.Now()
+					sender.Send(to, KindProposal, payload)
+					<-receiver.received
+					delays = append(delays, time.Since(began))
+				}
+
+				slices.Sort(delays)
+				b.ReportMetric(float64(delays[len(delays)/2])/1000, "median-µs")
+			})
+		}
+	}
+}

@@ -89,6 +89,14 @@
 // message, timeout or reason that op rounds reports may contradict that, and no vote that arrived directly may be
 // missing. Each reason must occur.
 //
+// # Bandwidth
+//
+// A Network passes the messages of a node with a bandwidth through the scheduler of real nodes, node/p2p/uplink.
+// TestNoNodeExceedsItsBandwidth loads such networks up to twice their capacity, and edits the limits. In addition:
+//
+//   - No more bytes of a node arrive than its line carries, or than it reports.
+//   - The records that the nodes have committed have fitted through the lines.
+//
 // # Mutations
 //
 // TestMutations and TestLivenessMutations plant earlier defects, which the seeds must find.
