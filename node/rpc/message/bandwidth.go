@@ -22,10 +22,11 @@ type Uplink struct {
 
 	// LongestWaits has the waits that no later one has exceeded, the oldest first. So the longest wait since some time is that of
 	// the first entry that has ended after it. A message that still waits counts as ending at Time.
+	// Beyond 64 entries, similar ones are merged, which overstates the shorter wait.
 	LongestWaits []UplinkWait `json:"longestWaits,omitempty"`
 }
 
-// UplinkWait is the time from when a message was queued until its last byte left the node.
+// UplinkWait is the time from when a message was queued until its last byte left the node, or its link ended.
 type UplinkWait struct {
 	End     Timestamp `json:"end"`
 	Seconds float64   `json:"seconds"`

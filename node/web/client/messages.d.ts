@@ -1210,7 +1210,8 @@ export interface Status {
       /** BusySeconds is how long the line was sending. Its growth, divided by that of Time, is the used share of the capacity. */
       busySeconds: number;
       /** LongestWaits has the waits that no later one has exceeded, the oldest first. So the longest wait since some time is that of
-       * the first entry that has ended after it. A message that still waits counts as ending at Time. */
+       * the first entry that has ended after it. A message that still waits counts as ending at Time.
+       * Beyond 64 entries, similar ones are merged, which overstates the shorter wait. */
       longestWaits?: {
         end: string;
         seconds: number;
