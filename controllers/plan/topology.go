@@ -53,7 +53,8 @@ func planTopology(s *state.Observed, removed []string) (*topology.Topology, erro
 }
 
 // leavingOverrides returns the settings that validators had before their removal from the spec. One whose pod fails
-// gets those of the network instead, because no edit could correct its own. It stays in its region, which cannot make it fail.
+// gets those of the network instead, because no edit could correct its own. It keeps its region and its bandwidth,
+// which cannot make it fail.
 func leavingOverrides(s *state.Observed) map[string]v1alpha1.Validator {
 	overrides := map[string]v1alpha1.Validator{}
 	for _, name := range s.Keys.Leaving {
@@ -63,7 +64,8 @@ func leavingOverrides(s *state.Observed) map[string]v1alpha1.Validator {
 		switch set := s.Cluster.StatefulSets[name]; {
 		case set == nil:
 		case isFailing:
-			overrides[name] = v1alpha1.Validator{Region: resources.ReadOverrides(set).Region}
+			own := resources.ReadOverrides(set)
+			overrides[name] = v1alpha1.Validator{Region: own.Region, Bandwidth: own.Bandwidth}
 		default:
 			overrides[name] = resources.ReadOverrides(set)
 		}

@@ -191,7 +191,7 @@ func (o *RunOptions) source() commands.Source {
 
 // hibernatedNetwork returns the manifest with the status of a network without running nodes.
 func hibernatedNetwork(m *v1alpha1.PosNetwork) *v1alpha1.PosNetwork {
-	o := conditions.Observation{Time: time.Now(), Generation: m.Generation, Hibernated: true, Regions: new(topology.Regions(&m.Spec))}
+	o := conditions.Observation{Time: time.Now(), Generation: m.Generation, Hibernated: true, Links: new(topology.LinksOf(&m.Spec))}
 	for _, v := range topology.Validators(&m.Spec) {
 		o.Nodes = append(o.Nodes, conditions.Node{Name: v.Name, Stake: v.Stake})
 	}

@@ -88,7 +88,7 @@ func invalidManifests() map[string]invalidManifest {
 		"validator's name":     {manifestHeader + "  validators: [{name: Alice, stake: 1}]\n", `m.yaml:5: spec.validators[0].name: "Alice" is invalid: ` + rule("spec.validators.items.name", 0)},
 		"long validator name":  {manifestHeader + "  validators: [{name: " + strings.Repeat("a", 25) + ", stake: 1}]\n", "m.yaml:5: spec.validators[0].name: \"" + strings.Repeat("a", 25) + "\" is invalid: must be a string of 1 to 24 characters"},
 		"misspelled field":     {manifestHeader + alice + "  bilder: {when: 'true'}\n", "m.yaml:6: spec.bilder: unknown field: known fields are api, builder, *"},
-		"upper case":           {manifestHeader + "  validators: [{name: alice, Stake: 1, stake: 1}]\n", "m.yaml:5: spec.validators[0].Stake: unknown field: known fields are builder, commissionPercent, image, logLevel, name, region, replicas, stake, storage, template"},
+		"upper case":           {manifestHeader + "  validators: [{name: alice, Stake: 1, stake: 1}]\n", "m.yaml:5: spec.validators[0].Stake: unknown field: known fields are bandwidth, builder, commissionPercent, image, logLevel, name, region, replicas, stake, storage, template"},
 		"unknown field":        {manifestHeader + alice + "  faucet: {limit: 5}\n", "m.yaml:6: spec.faucet.limit: unknown field: known fields are enabled, maxAmount"},
 		"unknown at top":       {manifestHeader + alice + "sepc: {}\n", "m.yaml:6: sepc: unknown field: known fields are apiVersion, kind, metadata, spec, status"},
 		"empty builder rule":   {manifestHeader + alice + "  builder: {when: ''}\n", `m.yaml:6: spec.builder.when: "" is invalid: must be a string of 1 to 1024 characters`},
@@ -124,7 +124,7 @@ func invalidManifests() map[string]invalidManifest {
 			"m.yaml: 5 problems" +
 				"\n  m.yaml:6: spec.validators[0].stake: -1 is invalid: " + stake +
 				"\n  m.yaml:7: spec.validators[1].name: \"alice\" is a duplicate" +
-				"\n  m.yaml:7: spec.validators[1].stak: unknown field: known fields are builder, commissionPercent, image, logLevel, name, region, replicas, stake, storage, template" +
+				"\n  m.yaml:7: spec.validators[1].stak: unknown field: known fields are bandwidth, builder, commissionPercent, image, logLevel, name, region, replicas, stake, storage, template" +
 				"\n  m.yaml:7: spec.validators[1].stake: is required: " + stake +
 				"\n  m.yaml:8: spec.paused: 1 is invalid: must be true or false"},
 	}

@@ -109,7 +109,7 @@ func newEntry(source string, object document.Object) (entry, error) {
 	case e.kind == v1alpha1.Kind:
 		network := &v1alpha1.PosNetwork{}
 		e.value = network
-		if err = decode(object, loadSchema(), network); err == nil {
+		if err = decodeNetwork(object, network); err == nil {
 			err = checkRegions(object, network)
 		}
 	case e.kind == v1alpha1.TestKind:

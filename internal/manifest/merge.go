@@ -21,7 +21,7 @@ func Merge(n *v1alpha1.PosNetwork, edit []byte) (*v1alpha1.PosNetwork, error) {
 	}
 
 	merged := &v1alpha1.PosNetwork{}
-	return merged, decode(document.Object{Fields: object}, loadSchema(), merged)
+	return merged, decodeNetwork(document.Object{Fields: object}, merged)
 }
 
 // Preview is like Merge, but does not validate its result. It serves the operator, for which the API server validates:

@@ -21,6 +21,7 @@ type Setting struct {
 	// Path selects the items of a list by their names, as in validators.alice.stake.
 	Path string
 	// Value is YAML. If the field is a string, it is that string, so that the rule true needs no quotes.
+	// As in other fields, null removes the field, unless it is a valid string there.
 	Value string
 }
 
@@ -116,7 +117,7 @@ func (s Setting) writeTo(t target) error {
 }
 
 func (s Setting) parse(field *schema) (*yaml.Node, error) {
-	if field.Type == "string" {
+	if isRemoval := s.Value == "null" && !field.accepts(s.Value); field.Type == "string" && !isRemoval {
 		return quoted(s.Value), nil
 	}
 	return parseValue(s.Value)

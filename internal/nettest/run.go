@@ -115,7 +115,7 @@ func (r *run) findInterference() string {
 	case away > maxAbsence:
 		return fmt.Sprintf("the network was not observed for %v, in which its faults have ended", away.Round(time.Second))
 	}
-	return r.findIgnoredRegions()
+	return r.findIgnoredLinks()
 }
 
 // DescribeEdit returns why a test ends whose network was edited. If field managers are known, it does not advise a step,

@@ -72,7 +72,7 @@ func (s start) await() outcome {
 	if o := processWatch(s).observeEarlyCrashes(); o.verdict != "" {
 		return o
 	}
-	if ignored := s.findIgnoredRegions(); ignored != "" && !isChanging(s.Network) { // a rollout may replace these nodes
+	if ignored := s.findIgnoredLinks(); ignored != "" && !isChanging(s.Network) { // a rollout may replace these nodes
 		return outcome{verdict: v1alpha1.VerdictError, message: ignored}
 	}
 

@@ -51,6 +51,9 @@ func validateEdit(text []byte) error {
 			}
 		}
 	}
+	if errs := topology.CheckBandwidths(&edit); len(errs) > 0 {
+		return errs[0]
+	}
 	return validateRule(edit.Builder.When)
 }
 

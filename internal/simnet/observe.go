@@ -17,7 +17,7 @@ func (n *network) observe() nettest.Observation {
 	spec := &n.manifest.Spec
 	o := conditions.Observation{
 		Time: n.now(), Generation: n.manifest.Generation, Paused: spec.Paused, Hibernated: spec.Hibernate,
-		Progress: n.progress, StallTimeout: conditions.StallTimeout(spec.Consensus), Regions: &n.planned.Regions,
+		Progress: n.progress, StallTimeout: conditions.StallTimeout(spec.Consensus), Links: &n.planned.Links,
 		Validators: polled.Validators, Staking: polled.Staking, Fairness: polled.Fairness,
 		Evidence: polled.Evidence, ProposalEvidence: polled.ProposalEvidence,
 	}

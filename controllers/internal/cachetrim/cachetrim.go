@@ -16,6 +16,7 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/controllers/internal/testdriver"
 	"github.com/posnet/posnet/controllers/resources"
+	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/node/config"
 )
 
@@ -66,7 +67,9 @@ func Transform(object any) (any, error) {
 		delete(o.Data, resources.ConfigFile)
 		delete(o.Data, resources.PeersFile)
 		delete(o.Data, config.SizesFile)
-		delete(o.Data, config.RegionsFile)
+		for _, name := range topology.LinkFiles {
+			delete(o.Data, name)
+		}
 		if len(o.Data) == 0 {
 			o.Data = nil
 		}

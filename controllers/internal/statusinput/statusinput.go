@@ -43,7 +43,7 @@ func Build(s *state.Observed, d *state.Desired, out *state.Outcome, now time.Tim
 		o.ProtocolVersion = g.Version()
 	}
 	if isSpecPlanned := d.Topology.Genesis != nil && len(s.SpecErrors) == 0; isSpecPlanned {
-		o.Regions = &d.Topology.Regions
+		o.Links = &d.Topology.Links
 	}
 	if len(s.SpecErrors) > 0 {
 		o.InvalidSpec = &conditions.Issue{Reason: conditions.ReasonInvalidSpec, Message: statustext.Errors(s.SpecErrors)}

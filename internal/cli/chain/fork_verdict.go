@@ -19,7 +19,7 @@ type comparison struct {
 	exited     []string // nodes whose last process has ended because their peers have another chain
 	uncompared []string // online nodes, for lack of a response
 
-	withoutRegions []string // nodes whose programs do not know regions
+	unaware map[string]*message.Status // nodes whose programs do not know regions or bandwidths
 
 	validators []message.Validator // of the longest chain, if there is a fork
 }

@@ -88,11 +88,13 @@ func ready(s message.Status, now time.Time) string {
 
 // readiness returns the cell READY.
 func (r *report) readiness(now time.Time) string {
-	switch {
+	switch ignored, isIgnored := errors.AsType[*nodestatus.IgnoredSetting](r.linksErr); {
 	case r.forkErr != nil:
 		return "no, forked"
-	case r.regionsErr != nil:
-		return "no, regions ignored"
+	case isIgnored:
+		return "no, " + ignored.Setting.Name + " ignored"
+	case r.linksErr != nil:
+		return "unknown"
 	case r.unknownErr != nil && statusError(r.Status, now) == nil:
 		return "unknown"
 	}
@@ -101,7 +103,7 @@ func (r *report) readiness(now time.Time) string {
 
 // withComparison returns the report for programs. A node knows of no fork, so it calls itself ready in spite of one.
 func (r *report) withComparison() *report {
-	err := cmp.Or(r.forkErr, r.regionsErr, r.unknownErr)
+	err := cmp.Or(r.forkErr, r.linksErr, r.unknownErr)
 	if err == nil {
 		return r
 	}

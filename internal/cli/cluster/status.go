@@ -158,14 +158,19 @@ func warnOfResets(w io.Writer, networks []v1alpha1.PosNetwork, title titleFunc) 
 
 func printValidators(w io.Writer, status *v1alpha1.PosNetworkStatus) {
 	hasRegions := slices.ContainsFunc(status.ValidatorStatuses, func(v v1alpha1.ValidatorStatus) bool { return v.Region != "" })
-	withRegion := func(name, region string) string {
-		if !hasRegions {
-			return name
+	hasBandwidths := slices.ContainsFunc(status.ValidatorStatuses, func(v v1alpha1.ValidatorStatus) bool { return v.Bandwidth != "" })
+	nameCells := func(name, region, bandwidth string) string {
+		cells := name
+		if hasRegions {
+			cells += "\t" + cmp.Or(region, "-")
 		}
-		return name + "\t" + cmp.Or(region, "-")
+		if hasBandwidths {
+			cells += "\t" + cmp.Or(bandwidth, "-")
+		}
+		return cells
 	}
 
-	fmt.Fprintf(w, "\n%s\tSTAKE\tONLINE\tHEIGHT\tDRAWN\tWON\tMISSED\tVERSION\tHOST\n", withRegion("VALIDATOR", "REGION"))
+	fmt.Fprintf(w, "\n%s\tSTAKE\tONLINE\tHEIGHT\tDRAWN\tWON\tMISSED\tVERSION\tHOST\n", nameCells("VALIDATOR", "REGION", "BANDWIDTH"))
 
 	for _, v := range status.ValidatorStatuses {
 		stake := fmt.Sprint(v.EffectiveStake)
@@ -185,7 +190,7 @@ func printValidators(w io.Writer, status *v1alpha1.PosNetworkStatus) {
 		}
 
 		fmt.Fprintf(w, "%s\t%s\t%s\t%d\t%s\t%s\t%s\n",
-			withRegion(v.Name, v.Region), stake, online, v.Height, draws, cmp.Or(v.Version, "-"), cmp.Or(v.Host, "-"))
+			nameCells(v.Name, v.Region, v.Bandwidth), stake, online, v.Height, draws, cmp.Or(v.Version, "-"), cmp.Or(v.Host, "-"))
 	}
 }
 

@@ -174,6 +174,7 @@ func (f *forkFlags) copyNetwork(cmd *cobra.Command, node endpoint.Endpoint) (*ge
 		copyStaking(&n.Spec, g.Params.Staking, staking.Validators)
 	}
 	if f.spec == nil { // last, because copyStaking replaces the validators
+		copyBandwidths(&n.Spec, status, peers)
 		if err := copyRegions(&n.Spec, status, peers); err != nil {
 			return nil, nil, err
 		}

@@ -35,7 +35,8 @@ and counts two blocks later, or from the next epoch with staking.
 
 Validators are merged by name, so an unknown name adds one. --remove takes one
 out of the network. If the validators have regions, a new one needs a region,
-too. To remove the regions, give each validator "region: null".
+too. To remove the regions, give each validator "region: null". Likewise,
+"bandwidth: null" removes the limit of a validator.
 
 If the change waits for blocks or for stopped validators, the command says what
 to run. Ctrl-C ends only the wait: the change stays pending.

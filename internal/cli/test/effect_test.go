@@ -70,6 +70,10 @@ func TestOnlyFactorsWithoutEffectAreRefused(t *testing.T) {
 
 		"regions=[[{name: moon, roundTrips: {europe: 10ms}}], [{name: moon, roundTrips: {europe: 20ms}}]]" + onTheMoon: everywhere,
 
+		"validators.ann.bandwidth=2Mbit,3Mbit":    everywhere,
+		"validators.ann.bandwidth=null,3Mbit":     everywhere,
+		"validators.ann.bandwidth=1Gbit,1000Mbps": nowhere,
+
 		"validators.ann.region=japan,brazil" + benInEurope:      everywhere,
 		"regions.europe.roundTrips.japan=10ms,20ms" + farApart:  everywhere,
 		"regions.europe.roundTrips.brazil=10ms,20ms" + farApart: nowhere,

@@ -35,16 +35,16 @@ func (d simulatorDriver) traits() traits {
 // prepare refuses combinations whose default timings differ. The seed's latency, of up to 300 ms, would count as an effect of a factor.
 func (simulatorDriver) prepare(_ context.Context, factors []experiment.Factor, tests [][]variant) error {
 	for _, variants := range tests {
-		byRegions := map[bool]experiment.Levels{}
+		byLinks := map[bool]experiment.Levels{}
 		for _, v := range variants {
 			if !v.settings.hasLatency {
-				byRegions[simnet.HasRegions(v.network, v.test)] = v.levels
+				byLinks[simnet.HasLinkSettings(v.network, v.test)] = v.levels
 			}
 
-			if len(byRegions) > 1 {
-				return usage.Errorf("--vary: test %s has regions with %.300s, but none with %.300s, and only regions replace "+
+			if len(byLinks) > 1 {
+				return usage.Errorf("--vary: test %s has regions or a bandwidth with %.300s, but neither with %.300s, and only they replace "+
 					"the message latency of the seed: give all combinations the same one, such as --latency 2ms",
-					v.test.Name, experiment.Describe(factors, byRegions[true]), experiment.Describe(factors, byRegions[false]))
+					v.test.Name, experiment.Describe(factors, byLinks[true]), experiment.Describe(factors, byLinks[false]))
 			}
 		}
 	}

@@ -46,7 +46,7 @@ func conditionUnknown(reason, format string, args ...any) metav1.Condition {
 func ready(e *evaluation) metav1.Condition {
 	unhealthy := degraded(e)
 	staking := e.findStakingIssue()
-	ignoredRegions := e.findIgnoredRegions()
+	ignoredLinks := e.findIgnoredLinks()
 	switch {
 	case e.InvalidSpec != nil:
 		return conditionFalse(e.InvalidSpec.Reason, "%s", e.InvalidSpec.Message)
@@ -54,8 +54,8 @@ func ready(e *evaluation) metav1.Condition {
 		return conditionFalse("Diverged", "%s", e.forkMessage)
 	case len(e.Blockers) > 0:
 		return conditionFalse(e.Blockers[0].Reason, "%s", joinMessages(e.Blockers))
-	case ignoredRegions != nil:
-		return conditionFalse(ignoredRegions.Reason, "%s", ignoredRegions.Message)
+	case ignoredLinks != nil:
+		return conditionFalse(ignoredLinks.Reason, "%s", ignoredLinks.Message)
 	case e.isQuorumUnknown():
 		return conditionFalse(ReasonUnreachable, "%s", e.unknownQuorumMessage())
 	case e.progress != "" && e.Paused:
@@ -162,7 +162,7 @@ func (e *evaluation) lastingDamage() (damage []Issue) {
 		damage = append(damage, Issue{Reason: v1alpha1.ConditionDiverged, Message: e.forkMessage})
 	}
 
-	if ignored := e.findIgnoredRegions(); ignored != nil {
+	if ignored := e.findIgnoredLinks(); ignored != nil {
 		damage = append(damage, *ignored)
 	}
 

@@ -19,7 +19,7 @@ type evaluation struct {
 	*facts
 
 	startingNodes    []string // that a change has started, and that are not up yet
-	progress         string   // Observation.Progress, completed by what staking, starting nodes and regions wait for
+	progress         string   // Observation.Progress, completed by what staking, starting nodes and links wait for
 	staysHalted      bool     // the quorum was lost, and the nodes that respond may know only earlier stakes
 	stallMessage     string   // why no block is committed; empty: blocks are
 	forkMessage      string   // which validators have different blocks, and what to do; empty: none
@@ -32,7 +32,7 @@ func evaluate(o Observation, previous v1alpha1.PosNetworkStatus) *evaluation {
 	acknowledgedFork, fork := findForks(o)
 
 	// The control loop has the most specific message.
-	progress := cmp.Or(f.progressWithStaking(), describeStarts(starting), f.describeRegionChange())
+	progress := cmp.Or(f.progressWithStaking(), describeStarts(starting), f.describeLinkChange())
 
 	return &evaluation{
 		facts:            f,

@@ -11,7 +11,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/posnet/posnet/api/v1alpha1"
-	"github.com/posnet/posnet/node/config"
+	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -31,8 +31,8 @@ type Observation struct {
 	ProtocolVersion uint32
 	// NetworkID is the hash of the genesis; zero: there is none yet.
 	NetworkID types.Hash
-	// Regions are those that all nodes must apply; nil: they are unknown, as with an invalid spec.
-	Regions *config.Regions
+	// Links has the regions and bandwidths that all nodes must apply; nil: they are unknown, as with an invalid spec.
+	Links *topology.Links
 	// Command is the program that messages advise, such as "kubectl posnet". The default is "posnet".
 	Command string
 	// Flags end each advised command, as in " --network dev".

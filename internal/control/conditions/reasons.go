@@ -48,6 +48,8 @@ const (
 	// ReasonRegionsIgnored means that the program of a node does not know regions. The chain is healthy, so Degraded is
 	// false. Ready is false, and Stalled is true unless a change is in progress.
 	ReasonRegionsIgnored = "RegionsIgnored"
+	// ReasonBandwidthIgnored is the same for bandwidths.
+	ReasonBandwidthIgnored = "BandwidthIgnored"
 
 	// Degraded is true.
 	ReasonVolumeAtRisk           = "VolumeAtRisk"  // nothing holds up a drain of its host

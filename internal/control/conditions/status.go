@@ -165,8 +165,9 @@ func (e *evaluation) validatorStatuses(previous []v1alpha1.ValidatorStatus) []v1
 		v.FullNode = e.stakes.isFullNode(n)
 		v.Staking = e.pools[n.Name]
 		v.Backfill, v.BackfillObstacle = describeBackfill(n.Status)
-		if e.Regions != nil {
-			v.Region = e.Regions.Nodes[n.Name]
+		if e.Links != nil {
+			entry := e.Links.EntryOf(n.Name)
+			v.Region, v.Bandwidth = entry.Region, string(entry.Bandwidth)
 		}
 		if n.Status != nil {
 			v.Height = toInt64(n.Status.Height)

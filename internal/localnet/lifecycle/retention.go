@@ -100,6 +100,9 @@ func removedNodes(current, next *v1alpha1.PosNetworkSpec, areArchives bool) (nam
 		if region := regionForReturn(v, next); region != "" {
 			entry += ", region: " + yamlName(region)
 		}
+		if v.Bandwidth != "" {
+			entry += fmt.Sprint(", bandwidth: ", v.Bandwidth)
+		}
 		if areArchives {
 			entry += ", storage: {archive: true}"
 		}

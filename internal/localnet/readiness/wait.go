@@ -12,7 +12,6 @@ import (
 	"github.com/posnet/posnet/internal/control/nodemonitor"
 	"github.com/posnet/posnet/internal/localnet/watch"
 	"github.com/posnet/posnet/node/health/liveness"
-	"github.com/posnet/posnet/node/health/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
@@ -41,7 +40,7 @@ type Wait struct {
 
 	acceptsHalt     bool      // see NewEditWait
 	acceptsLostData bool      // a node without its votes may wait for a stopped peer
-	needsRegions    bool      // the wait fails if a node ignores the regions
+	needsLinks      bool      // the wait fails if a node ignores the regions or the bandwidths
 	staleHaltSince  time.Time // zero: no node has reported one
 	lateVoterSince  time.Time // when checkVoters first found one
 }
@@ -49,12 +48,12 @@ type Wait struct {
 // NewWait begins a wait for the node with a name. Without a name, it is for all nodes that are not stopped, and for a
 // quorum.
 func NewWait(name string) *Wait {
-	return &Wait{name: name, acceptsLostData: name != "", needsRegions: name == ""}
+	return &Wait{name: name, acceptsLostData: name != "", needsLinks: name == ""}
 }
 
 // NewEditWait begins the wait after an edit. It is for all nodes that are not stopped, and for a quorum if they can be one.
 // An edit can be complete on a halted chain.
-func NewEditWait() *Wait { return &Wait{acceptsHalt: true, needsRegions: true} }
+func NewEditWait() *Wait { return &Wait{acceptsHalt: true, needsLinks: true} }
 
 // NewCheckpointWait is like NewEditWait for nodes that start from a checkpoint, which can have stopped and wiped validators.
 func NewCheckpointWait() *Wait { return &Wait{acceptsHalt: true, acceptsLostData: true} }
@@ -98,7 +97,7 @@ func (w *Wait) Check(nodes []watch.Node, s *nodemonitor.Snapshot, now time.Time)
 	if err := w.checkNodes(nodes, s); err != nil {
 		return Pending, err
 	}
-	if err := checkRegions(nodes, s); err != nil && w.needsRegions {
+	if err := checkLinks(nodes, s); err != nil && w.needsLinks {
 		return Futile, err
 	}
 	if haltsForSpace(s) || (w.acceptsHalt && staysHalted(s)) {
@@ -163,12 +162,14 @@ func (w *Wait) checkNodes(nodes []watch.Node, s *nodemonitor.Snapshot) error {
 	separated := findSeparated(s)
 
 	for i, node := range s.Nodes {
+		outdated, _ := nodes[i].LinkHashes.FindOutdated(map[string]*message.Status{node.Name: node.Status})
+
 		switch status := node.Status; {
 		case !w.awaits(nodes[i]):
 		case status.Disk.Bound > 0 && status.Disk.Bound != nodes[i].StorageSize:
 			return fmt.Errorf("%s has not read its new storage.size yet", node.Name)
-		case status.Regions != nil && status.Regions.Hash != nodes[i].RegionsHash:
-			return fmt.Errorf("%s has not read the current regions yet", node.Name)
+		case outdated != nil:
+			return fmt.Errorf("%s has not read the current %s yet", node.Name, outdated.Name)
 		case !canCatchUp || separated[node.Name] || isFull(node):
 		case isStranded(s, node): // see strandedError
 		case w.acceptsLostData && !status.Voting && status.Height >= w.height && peers+1 < len(nodes):
@@ -185,19 +186,17 @@ func (w *Wait) checkNodes(nodes []watch.Node, s *nodemonitor.Snapshot) error {
 	return nil
 }
 
-// checkRegions returns an error that names the nodes whose programs do not know regions, if the network has some.
-func checkRegions(nodes []watch.Node, s *nodemonitor.Snapshot) error {
-	var names []string
-	for i, node := range s.Nodes {
-		if nodes[i].RegionsHash != "" && node.Status != nil && node.Status.Regions == nil {
-			names = append(names, node.Name)
-		}
+// checkLinks returns an error that names the nodes whose programs do not know the network's regions or bandwidths.
+func checkLinks(nodes []watch.Node, s *nodemonitor.Snapshot) error {
+	statuses := map[string]*message.Status{}
+	for _, node := range s.Nodes {
+		statuses[node.Name] = node.Status
 	}
 
-	if len(names) == 0 {
-		return nil
+	if ignored, isFound := nodes[0].LinkHashes.FindIgnored(statuses); isFound { // all nodes have the same hashes
+		return ignored
 	}
-	return errors.New(nodestatus.ExplainIgnoredRegions(names))
+	return nil
 }
 
 // isFull reports whether a node stores no blocks until it gets space. It serves reads, and the user raises storage.size on the

@@ -105,7 +105,7 @@ func TestWaitsForRegions(t *testing.T) {
 	} {
 		n := newNetwork()
 		for i := range n.targets {
-			n.targets[i].RegionsHash = tt.required
+			n.targets[i].LinkHashes.Regions = tt.required
 			n.status(i).Regions = &message.Regions{Hash: tt.required}
 		}
 		n.status(dave).Regions = tt.dave
@@ -333,6 +333,21 @@ func TestStartWaitsForLateVoter(t *testing.T) {
 	for _, other := range []*Wait{NewWait("alice"), NewCheckpointWait()} {
 		if state, reason := other.Check(n.targets, n.Snapshot, start); state != Ready {
 			t.Errorf("%+v waits: %v", other, reason)
+		}
+	}
+}
+
+func TestWaitsForBandwidths(t *testing.T) {
+	for want, ofDave := range map[State]*message.Bandwidth{Ready: {Hash: "new"}, Pending: {Hash: "old"}, Futile: nil} {
+		n := newNetwork()
+		for i := range n.targets {
+			n.targets[i].LinkHashes.Bandwidths = "new"
+			n.status(i).Bandwidth = &message.Bandwidth{Hash: "new"}
+		}
+		n.status(dave).Bandwidth = ofDave
+
+		if state, reason := NewEditWait().Check(n.targets, n.Snapshot, start); state != want || (state != Ready && !matches(reason, "dave")) {
+			t.Errorf("dave reports %+v: got state %d (%v), want %d", ofDave, state, reason, want)
 		}
 	}
 }

@@ -196,7 +196,7 @@ func worstCondition(s *watch.Snapshot) (string, time.Time) {
 
 	// The chain is healthy then, so none of those conditions is true.
 	ready := meta.FindStatusCondition(s.Status.Conditions, v1alpha1.ConditionReady)
-	if ready != nil && ready.Reason == conditions.ReasonRegionsIgnored {
+	if ready != nil && (ready.Reason == conditions.ReasonRegionsIgnored || ready.Reason == conditions.ReasonBandwidthIgnored) {
 		return ready.Message, ready.LastTransitionTime.Time
 	}
 	return "", time.Time{}

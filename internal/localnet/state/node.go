@@ -10,6 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/posnet/posnet/internal/basics/atomicfile"
+	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/node/config"
 	"github.com/posnet/posnet/node/types"
 )
@@ -77,22 +78,31 @@ func (d *NetworkDir) Size(name string) (size uint64, exists bool) {
 	return size, exists && err == nil
 }
 
-// WriteRegions writes the regions that a validator applies. Without regions, it has no such file.
-func (d *NetworkDir) WriteRegions(name string, regions config.Regions) error {
-	path := filepath.Join(d.path, name, config.RegionsFile)
-	if regions.IsEmpty() {
-		return atomicfile.Remove(vfs.Default, path)
+// WriteLinks writes the regions and the bandwidths that a validator applies, and removes the file of an unused setting.
+func (d *NetworkDir) WriteLinks(name string, links topology.Links) (err error) {
+	files := links.Files()
+
+	for _, file := range topology.LinkFiles {
+		path := filepath.Join(d.path, name, file)
+		if content, exists := files[file]; exists {
+			err = d.replaceFile(path, content, 0o644)
+		} else {
+			err = atomicfile.Remove(vfs.Default, path)
+		}
+		if err != nil {
+			return err
+		}
 	}
 
-	return d.replaceFile(path, regions.Encode(), 0o644)
+	return nil
 }
 
-// Region returns that of a validator by the last WriteRegions. It is empty if there is none, or if it cannot be read.
-func (d *NetworkDir) Region(name string) string {
-	var regions config.Regions
-	_ = d.readJSON(filepath.Join(name, config.RegionsFile), &regions)
+// Links returns the result of the last WriteLinks. A setting is empty if it has no file, or if that cannot be read.
+func (d *NetworkDir) Links(name string) (links topology.Links) {
+	_ = d.readJSON(filepath.Join(name, config.RegionsFile), &links.Regions)
+	_ = d.readJSON(filepath.Join(name, config.BandwidthsFile), &links.Bandwidths)
 
-	return regions.Nodes[name]
+	return links
 }
 
 // Prunes reports whether a validator has a readable config that lets it delete old blocks.

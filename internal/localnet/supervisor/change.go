@@ -192,7 +192,7 @@ func (s *Supervisor) setPlan(setup *networkSetup, progress string) error {
 	}
 
 	for i, v := range validators {
-		s.launcher.assign(v, setup.topology.Nodes[i], setup.topology.Regions)
+		s.launcher.assign(v, setup.topology.Nodes[i], setup.topology.Links)
 	}
 	s.publish(*setup, validators, progress)
 

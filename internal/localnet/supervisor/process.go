@@ -38,7 +38,7 @@ type process struct {
 
 	// These fields belong to the method that changes the network, or to the reconciler.
 	planned    topology.Node  // of the current manifest
-	regions    config.Regions // likewise
+	links      topology.Links // likewise
 	config     *config.Config // of the running process, except for its peers
 	hasNewKeys bool           // no process has used them on this network
 	starts     int            // on purpose, not after an exit

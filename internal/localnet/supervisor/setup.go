@@ -175,11 +175,11 @@ func (p *planner) configureNodes(s *networkSetup) (err error) {
 }
 
 // leavingOverrides returns the settings that leaving validators keep, although the manifest no longer has them.
-// Each stays in its region. An archive stays one, and keeps a larger size.
+// Each keeps its region and its bandwidth. An archive stays one, and keeps a larger size.
 func leavingOverrides(dir *state.NetworkDir, spec *v1alpha1.PosNetworkSpec, leaving []string) map[string]v1alpha1.Validator {
 	overrides := map[string]v1alpha1.Validator{}
 	for _, name := range leaving {
-		own := v1alpha1.Validator{Region: dir.Region(name)}
+		own := dir.Links(name).EntryOf(name)
 
 		if !dir.Prunes(name) {
 			own.Storage = &v1alpha1.StorageOverride{Archive: true}

@@ -204,7 +204,7 @@ func (s *Supervisor) State() State {
 	current := State{Genesis: s.setup.genesis, IsBlocked: s.isBlocked, IsClosed: s.isClosed.Load()}
 	current.Network = watch.Network{
 		ID: s.setup.id, Manifest: s.setup.manifest, Authority: s.setup.authority, Reverts: s.setup.reverts, Progress: s.progress,
-		Regions: s.setup.topology.Regions,
+		Links: s.setup.topology.Links,
 	}
 	s.mu.Unlock()
 

@@ -9,8 +9,9 @@ import (
 	"github.com/posnet/posnet/internal/control/conditions"
 	"github.com/posnet/posnet/internal/control/nodemonitor"
 	"github.com/posnet/posnet/internal/control/poll"
-	"github.com/posnet/posnet/node/config"
+	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/health/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 	"github.com/posnet/posnet/node/types"
 )
@@ -20,7 +21,7 @@ type Network struct {
 	ID       types.Hash           // of the genesis
 	Manifest *v1alpha1.PosNetwork // must not be modified
 	Nodes    []Node               // leaving validators last; none during a reset
-	Regions  config.Regions       // that all nodes must apply
+	Links    topology.Links       // that all nodes must apply
 	Progress string               // the change that is being made; empty: none
 
 	Faults    map[string]message.Faults // that a test requires, by validator
@@ -57,8 +58,9 @@ type Node struct {
 	Stopped     bool   // by the user, until started; false without a process: it will be restarted
 	IsArchive   bool   // it keeps all blocks
 	StorageSize uint64 // bytes, by the manifest
-	RegionsHash string // of the regions that it must apply
 	LastHeight  uint64 // of an archive when it was last stopped; 0: unknown
+
+	LinkHashes nodestatus.LinkHashes // of the regions and bandwidths that it must apply
 }
 
 // URL returns the websocket URL of the client API for the user.

@@ -73,7 +73,7 @@ func (w *Watcher) Poll(ctx context.Context, n Network) *Snapshot {
 	o := conditions.Observation{
 		IsLocal: true,
 		Time:    time.Now(), Generation: n.Manifest.Generation, Paused: spec.Paused, Hibernated: spec.Hibernate, Progress: n.Progress,
-		StallTimeout: conditions.StallTimeout(spec.Consensus), Endpoints: endpoints(n.Nodes), Flags: n.Flags, Regions: &n.Regions,
+		StallTimeout: conditions.StallTimeout(spec.Consensus), Endpoints: endpoints(n.Nodes), Flags: n.Flags, Links: &n.Links,
 	}
 	polled.Fill(&o)
 	for i := range o.Nodes {

@@ -15,7 +15,7 @@ import (
 
 // LaptopErrors are those for which a cluster rejects a spec that matches its schema.
 type LaptopErrors struct {
-	Settings    field.ErrorList // of regions, and of builder rules that a node would have to compile
+	Settings    field.ErrorList // of regions, of bandwidths, and of builder rules that a node would have to compile
 	Accounts    field.ErrorList // they prevent a new genesis; that of protocol version 0 can have such accounts
 	ClusterOnly field.ErrorList // of fields without effect on a laptop, such as the size of a volume
 }
@@ -29,7 +29,7 @@ func ForLaptop(spec *v1alpha1.PosNetworkSpec) (errs LaptopErrors) {
 
 	for _, e := range Spec(spec, nil) {
 		switch isOfRegions := strings.HasPrefix(e.Field, "spec.regions") || strings.HasSuffix(e.Field, "].region"); {
-		case usedRules[e.Field], isOfRegions:
+		case usedRules[e.Field], isOfRegions, strings.HasSuffix(e.Field, "].bandwidth"):
 			errs.Settings = append(errs.Settings, e)
 		case strings.HasPrefix(e.Field, "spec.ledger.accounts"):
 			errs.Accounts = append(errs.Accounts, e)

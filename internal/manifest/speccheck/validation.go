@@ -25,7 +25,7 @@ var minVolumeSize = resource.MustParse("64Mi")
 
 // Spec returns the errors of a spec: builder rules that do not compile, volumes that are too small,
 // pod labels that are forbidden in this cluster, invalid fields of the Service and the NetworkPolicy,
-// invalid inherited metadata, invalid regions, and invalid accounts.
+// invalid inherited metadata, invalid regions and bandwidths, and invalid accounts.
 // A forbidden label is a key, or a prefix followed by "*".
 func Spec(spec *v1alpha1.PosNetworkSpec, forbiddenLabels []string) field.ErrorList {
 	root := field.NewPath("spec")
@@ -48,7 +48,7 @@ func Spec(spec *v1alpha1.PosNetworkSpec, forbiddenLabels []string) field.ErrorLi
 	for i, peer := range spec.API.NetworkPolicyPeers {
 		errs = append(errs, checkPeer(root.Child("api", "networkPolicyPeers").Index(i), peer)...)
 	}
-	errs = append(errs, topology.CheckRegions(spec)...)
+	errs = slices.Concat(errs, topology.CheckRegions(spec), topology.CheckBandwidths(spec))
 	var invalid *field.Error
 	if _, err := topology.Accounts("", spec, nil); errors.As(err, &invalid) {
 		errs = append(errs, invalid)

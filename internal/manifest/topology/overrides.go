@@ -39,6 +39,7 @@ func onlyOverrides(v v1alpha1.Validator) v1alpha1.Validator {
 	v.Stake = 0
 	v.CommissionPercent = 0
 	v.Replicas = nil
+	v.Bandwidth = FormatBandwidth(bitsPerSecondOf(v)) // 1Gbit and 1000Mbps are the same setting
 
 	return v
 }

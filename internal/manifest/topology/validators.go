@@ -24,6 +24,7 @@ type Validator struct {
 	VolumeSize resource.Quantity
 
 	CommissionPercent uint64
+	BitsPerSecond     uint64 // its bandwidth; 0: no limit
 }
 
 // newValidator returns replica 0 of a validator, with the builder and storage that apply to it.
@@ -31,7 +32,7 @@ func newValidator(spec *v1alpha1.PosNetworkSpec, v v1alpha1.Validator) Validator
 	out := Validator{
 		Name: v.Name, Stake: uint64(v.Stake), RuleField: "spec.builder.when", Builder: builder(spec.Builder, v.Builder),
 		KeepBlocks: uint64(ptr.Deref(spec.Storage.KeepBlocks, 0)), VolumeSize: spec.Storage.Size,
-		CommissionPercent: uint64(v.CommissionPercent), Region: v.Region, Entry: v.Name,
+		CommissionPercent: uint64(v.CommissionPercent), Region: v.Region, BitsPerSecond: bitsPerSecondOf(v), Entry: v.Name,
 	}
 	if s := v.Storage; s != nil {
 		out.VolumeSize = ptr.Deref(s.Size, out.VolumeSize)

@@ -75,6 +75,8 @@ var nodeEdits = []Edit{
 	{"console.guestsClosed", Initial, "true"},
 	{"logLevel", Initial, "debug"},
 	{"pprof", Initial, "true"},
+	{"validators.bandwidth", "20Mbit", "21Mbit"},
+	{"validators.bandwidth", "1Gbit", "1Mbit"},
 }
 
 // regionEdits change the delays of messages. Their networks have the placement.

@@ -18,6 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/posnet/posnet/internal/basics/jsonfile"
+	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/internal/nettest/loadgen"
 	"github.com/posnet/posnet/internal/testkits/inprocess"
 	"github.com/posnet/posnet/node"
@@ -220,7 +221,7 @@ func (k *FakeKubelet) writeConfig(ctx context.Context, p *corev1.Pod, r *process
 			r.config.Peers = append(r.config.Peers, peer)
 		}
 	}
-	for _, name := range []string{config.FirstStartFile, config.StartedFile, config.SizesFile, config.RegionsFile, faultfile.Name} {
+	for _, name := range append([]string{config.FirstStartFile, config.StartedFile, config.SizesFile, faultfile.Name}, topology.LinkFiles...) {
 		if err := k.copyOptional(ctx, p, r, name); err != nil {
 			return err
 		}

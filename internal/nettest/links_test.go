@@ -61,3 +61,19 @@ func TestTestEndsWhenANodeBeginsToIgnoreTheRegions(t *testing.T) {
 	p.poll(pollInterval)
 	p.want("Error: .*carol")
 }
+
+func TestTestDoesNotBeginWhileANodeIgnoresTheBandwidths(t *testing.T) {
+	p := newPollFixture(t, "steps: [{name: a}]")
+	p.Spec.Validators[0].Bandwidth = "20Mbit"
+	p.change = func(_ *network, o *nettest.Observation) {
+		for name, node := range o.Nodes {
+			node.Status.Regions = &message.Regions{}
+			if name != "carol" {
+				node.Status.Bandwidth = &message.Bandwidth{Hash: "current"}
+			}
+		}
+	}
+
+	p.poll(pollInterval)
+	p.want("Error: .*: carol;")
+}

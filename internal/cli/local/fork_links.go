@@ -9,11 +9,25 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/manifest/topology"
+	"github.com/posnet/posnet/node/health/nodestatus"
 	"github.com/posnet/posnet/node/rpc/message"
 )
 
 // maxOwnRegions is the limit of spec.regions. Without it, the pairs of a node's report would grow with the square of its size.
 const maxOwnRegions = 32
+
+// copyBandwidths gives the validators of a copy the bandwidths that a node of the original reports. A validator that has no
+// node there gets no limit. The result is validated with the manifest.
+func copyBandwidths(spec *v1alpha1.PosNetworkSpec, node message.Status, peers message.Peers) {
+	bitsPerSecond := map[string]uint64{manifestName(node.Name): nodestatus.BitsPerSecond(node)}
+	for _, p := range peers.Peers {
+		bitsPerSecond[manifestName(p.Name)] = p.BitsPerSecond
+	}
+
+	for i, v := range spec.Validators {
+		spec.Validators[i].Bandwidth = topology.FormatBandwidth(bitsPerSecond[v.Name])
+	}
+}
 
 // copyRegions gives the validators of a copy the distances that a node of the original applies. A validator that has no node
 // there gets the region of the reporting one. The result is validated with the manifest.
