@@ -140,7 +140,7 @@ func (f *flags) run(cmd *cobra.Command) error {
 		return cmp.Or(err, errors.New("the load ended before its first transfer: increase --for"))
 	}
 
-	r := newReport(stats, f.rate, err)
+	r := newReport(stats, f.rate, f.duration, err)
 	if f.output != "" {
 		return errors.Join(interruption, err, f.output.PrintObject(out, r))
 	}

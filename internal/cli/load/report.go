@@ -34,9 +34,9 @@ type percentiles struct {
 	Max float64 `json:"max"`
 }
 
-func newReport(s loadgen.Stats, rate int, err error) report {
+func newReport(s loadgen.Stats, rate int, planned time.Duration, err error) report {
 	seconds := s.Duration().Seconds()
-	due := int(float64(rate) * seconds)
+	due := int(float64(rate) * min(seconds, planned.Seconds())) // a stall can delay the end
 
 	r := report{
 		Seconds: seconds, Sent: s.Sent, Committed: s.Sent - s.InFlight, CommittedLater: s.Late, Unsent: max(0, due-s.Sent),

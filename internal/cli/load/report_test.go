@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/HdrHistogram/hdrhistogram-go"
 
@@ -14,7 +15,7 @@ func TestReportAccountsForEachTransfer(t *testing.T) {
 	stats := loadgen.Stats{Sent: 10, InFlight: 3, Late: 6, Rejected: 2, Blocks: 4, Latency: hdrhistogram.New(1, 1000, 1)}
 
 	want := report{Sent: 10, Committed: 7, CommittedLater: 6, Accounted: true, Rejections: 2, Rate: 50, Blocks: 4}
-	if got := newReport(stats, 50, nil); got != want {
+	if got := newReport(stats, 50, time.Minute, nil); got != want {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 }
@@ -25,7 +26,7 @@ func TestReportOfALateGeneratorHasNoLatencies(t *testing.T) {
 		if err := stats.Latency.RecordValue(123_000); err != nil {
 			t.Fatal(err)
 		}
-		r := newReport(stats, 50, nil)
+		r := newReport(stats, 50, time.Minute, nil)
 
 		var text strings.Builder
 		if err := r.print(&text); err != nil {

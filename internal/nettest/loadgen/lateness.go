@@ -3,7 +3,10 @@ package loadgen
 // A generator that lacks processor time sends its transfers late, and sees blocks late. Both look like a slow network.
 // So it measures its own delays, in two ways that do not depend on the network: by a heartbeat, and by the time for signing.
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 const (
 	// heartbeatInterval is how often a generator notes that it runs.
@@ -20,10 +23,25 @@ const (
 // lateness is the time that a generator has lost by its own fault.
 type lateness struct {
 	lastHeartbeat         time.Time
+	stalls                []stall // the oldest first; each takes more than lateAfter, so there are few
 	stalled, longestStall time.Duration
 
 	signingLag  time.Duration // how far signing alone has put the generator behind its timetable
 	slowSigning time.Duration // the part of the timetable in which that lag exceeded lateAfter
+}
+
+// stall is a time in which the generator did not run.
+type stall struct{ begin, end time.Time }
+
+// stalledSince returns how long the generator has not run since some time.
+func (l lateness) stalledSince(since time.Time) (sum time.Duration) {
+	for _, s := range slices.Backward(l.stalls) {
+		if !s.end.After(since) {
+			break
+		}
+		sum += min(s.end.Sub(s.begin), s.end.Sub(since))
+	}
+	return sum
 }
 
 // addHeartbeat records that the generator runs. A stall before it is no part of a pause, because blocks may have arrived meanwhile.
@@ -33,6 +51,7 @@ func (s *Stats) addHeartbeat(now time.Time) {
 	l.lastHeartbeat = now
 
 	if gap > lateAfter {
+		l.stalls = append(l.stalls, stall{now.Add(-gap), now})
 		l.stalled += gap
 		l.longestStall = max(l.longestStall, gap)
 		s.pauseBegin = s.pauseBegin.Add(gap)

@@ -82,11 +82,14 @@ func (s *Stats) addBlock(now time.Time, committed int) {
 	s.Committed += committed
 }
 
-// addRecord records the latencies that begin in the interval.
+// addRecord records the latencies that begin in the interval, without the time in which the generator did not run.
 func (s *Stats) addRecord(due, lastSent, now time.Time) {
+	s.addHeartbeat(now)
+
 	record := func(h *hdrhistogram.Histogram, from time.Time) {
 		if !from.Before(s.begin) && (s.end.IsZero() || from.Before(s.end)) {
-			_ = h.RecordValue(min(now.Sub(from), maxLatency).Microseconds()) // within its range
+			latency := now.Sub(from) - s.lateness.stalledSince(from)
+			_ = h.RecordValue(min(latency, maxLatency).Microseconds()) // within its range
 		}
 	}
 	record(s.Latency, due)
