@@ -3,6 +3,7 @@ package loadgen
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -30,6 +31,23 @@ func spreadStreams(streams, nodes int) []int {
 	}
 
 	return first
+}
+
+// coverRegions replaces streams so that each region has one. A latency ends with the first stream that has the block, so
+// it would otherwise depend on where the manifest lists a region. regions has that of each node that runs.
+func coverRegions(streams []int, regions map[int]string) []int {
+	firstOf := map[string]int{}
+	for _, node := range slices.Backward(slices.Sorted(maps.Keys(regions))) {
+		firstOf[regions[node]] = node
+	}
+
+	covering := slices.Sorted(maps.Values(firstOf))
+	for _, node := range streams {
+		if len(covering) < len(streams) && !slices.Contains(covering, node) {
+			covering = append(covering, node)
+		}
+	}
+	return covering
 }
 
 // streamBlocks receives blocks from one node after the other, until ctx ends.

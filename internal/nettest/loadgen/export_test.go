@@ -3,7 +3,37 @@ package loadgen
 import (
 	"context"
 	"time"
+
+	"github.com/posnet/posnet/internal/nettest/transfers"
 )
+
+// watchedSchedule reports each request of a schedule.
+type watchedSchedule struct {
+	requestSource
+	watch func(*transfers.Request)
+}
+
+func (s watchedSchedule) Next(sender int, now time.Time) (*transfers.Request, time.Time) {
+	r, next := s.requestSource.Next(sender, now)
+	if r != nil {
+		s.watch(r)
+	}
+
+	return r, next
+}
+
+// WatchRequests calls watch with the lock for each further request. It fails if the load has not started.
+func (l *Load) WatchRequests(watch func(*transfers.Request)) error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	if l.driver == nil {
+		return l.err
+	}
+
+	l.driver.Schedule = watchedSchedule{l.driver.Schedule, watch}
+	return nil
+}
 
 // LocateNodes repeats what a load, which must have started, has done to place its senders.
 func (l *Load) LocateNodes(ctx context.Context) (regions map[int]string, absent []int) {

@@ -7,12 +7,14 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/posnet/posnet/internal/manifest"
 	"github.com/posnet/posnet/internal/nettest"
 	"github.com/posnet/posnet/internal/nettest/loadgen"
+	"github.com/posnet/posnet/internal/nettest/transfers"
 	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/inprocess"
 	"github.com/posnet/posnet/internal/testkits/topologytest"
@@ -38,19 +40,38 @@ func restartWithRegions(t *testing.T, n *inprocess.Node, regions config.Regions)
 	n.Start()
 }
 
-// A running load notices regions, and reports them as to the operator. alice commits alone. So a transfer of bob is in a block
-// after half the round trip, but no host is so fast that bob has that block before a whole one.
-func TestLatencyEndsAtTheFirstNode(t *testing.T) {
-	t.Parallel()
+func startAliceAndBob(t *testing.T) []*inprocess.Node {
+	t.Helper()
 
-	const roundTrip = 400 * time.Millisecond
 	m, err := manifest.Read("net", strings.NewReader(`{apiVersion: posnet.dev/v1alpha1, kind: PosNetwork, metadata: {name: net}, spec: {
   validators: [{name: alice, stake: 1000000}, {name: bob, stake: 1}], builder: {when: "pool.size >= 1"},
   consensus: {minBlockInterval: 10ms}, faucet: {enabled: true}}}`))
 	if err != nil {
 		t.Fatal(err)
 	}
-	nodes := inprocess.Start(t, topologytest.New(m), 0).Nodes
+
+	return inprocess.Start(t, topologytest.New(m), 0).Nodes
+}
+
+// separate puts alice in europe, and bob in lab.
+func separate(t *testing.T, nodes []*inprocess.Node, roundTrip time.Duration) {
+	t.Helper()
+
+	for _, n := range nodes {
+		restartWithRegions(t, n, config.Regions{
+			Nodes:      map[string]string{"alice": "europe", "bob": "lab"},
+			RoundTrips: map[string]map[string]config.Duration{"europe": {"lab": config.Duration(roundTrip)}},
+		})
+	}
+}
+
+// A running load notices regions, and reports them as to the operator. alice commits alone. So a transfer of bob is in a block
+// after half the round trip, but no host is so fast that bob has that block before a whole one.
+func TestLatencyEndsAtTheFirstNode(t *testing.T) {
+	t.Parallel()
+
+	const roundTrip = 400 * time.Millisecond
+	nodes := startAliceAndBob(t)
 
 	load := loadgen.StartTest([]string{nodes[0].Addresses().API, nodes[1].Addresses().API}, 40)
 	defer load.Close()
@@ -75,12 +96,7 @@ func TestLatencyEndsAtTheFirstNode(t *testing.T) {
 		t.Errorf("a network without regions has %v", totals.Regions)
 	}
 
-	for _, n := range nodes {
-		restartWithRegions(t, n, config.Regions{
-			Nodes:      map[string]string{"alice": "europe", "bob": "lab"},
-			RoundTrips: map[string]map[string]config.Duration{"europe": {"lab": config.Duration(roundTrip)}},
-		})
-	}
+	separate(t, nodes, roundTrip)
 	totals := awaitTotals("commits in both regions", func(l *nettest.LoadTotals) bool {
 		return len(l.Regions["europe"].Latency) > 0 && len(l.Regions["lab"].Latency) > 0 && len(l.Regions["lab"].Waiting) > 0
 	})
@@ -100,4 +116,52 @@ func TestLatencyEndsAtTheFirstNode(t *testing.T) {
 		}
 		return nil
 	})
+}
+
+// With ten addresses in europe and five in lab, each third turn is in lab. A plain shuffle achieves that once in 1,001 loads.
+func TestRegionsTakeTurns(t *testing.T) {
+	t.Parallel()
+
+	nodes := startAliceAndBob(t)
+	separate(t, nodes, time.Millisecond)
+
+	europe, lab := slices.Repeat([]string{nodes[0].Addresses().API}, 10), slices.Repeat([]string{nodes[1].Addresses().API}, 5)
+	addresses := slices.Concat(europe, lab)
+	want := slices.Repeat([]string{lab[0], europe[0], europe[0]}, 5)
+
+	var turns []string
+	for range 3 { // a timeout would move a sender, or leave a node without one
+		turns = turnsOfLoad(t, addresses)
+
+		first := slices.Index(turns, lab[0])
+		if first >= 0 && slices.Equal(slices.Concat(turns[first:], turns[:first]), want) {
+			return
+		}
+	}
+	t.Errorf("lab is at %s, and the senders take turns at %q", lab[0], turns)
+}
+
+// turnsOfLoad runs a load for three rounds, and returns the address of each sender.
+func turnsOfLoad(t *testing.T, addresses []string) []string {
+	t.Helper()
+
+	load := loadgen.StartTest(addresses, 100)
+	defer load.Close()
+
+	turns := make([]string, len(addresses))
+	var requests atomic.Int64
+	await.NoError(t, "the start of the load", func() error {
+		return load.WatchRequests(func(r *transfers.Request) {
+			turns[r.Sender] = addresses[r.Node]
+			requests.Add(1)
+		})
+	})
+
+	await.NoError(t, "three rounds", func() error {
+		if count := requests.Load(); count < int64(3*len(addresses)) {
+			return fmt.Errorf("the load has sent %d requests", count)
+		}
+		return nil
+	})
+	return turns
 }

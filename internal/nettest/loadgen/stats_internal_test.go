@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"testing"
 	"time"
 
@@ -102,6 +103,38 @@ func TestStatsAgreeWithTheChain(t *testing.T) {
 		missing := (float64(m.rate) - stats.Throughput()) * m.duration.Seconds()
 		if oneBlock := float64(m.rate)*m.interval.Seconds() + 1; i%2 == 0 && math.Abs(missing) > oneBlock+1e-9 {
 			t.Errorf("seed %d, %+v: a steady chain has %v per second", seed, m, stats.Throughput())
+		}
+	}
+}
+
+func TestLatencyOmitsAStall(t *testing.T) {
+	begin := time.Unix(1000, 0)
+	at := func(milliseconds int) time.Time { return begin.Add(time.Duration(milliseconds) * time.Millisecond) }
+
+	// The generator stands still from 100 to 1,000 ms, and a block follows 40 ms later.
+	for due, want := range map[int]int64{30: 110, 500: 40, 1010: 30} {
+		s := newStats(begin)
+		s.addHeartbeat(at(100))
+		s.addHeartbeat(at(1000))
+		s.addRecord(at(due), at(due), at(1040))
+
+		if got := s.Latency.Max() / 1000; got != want {
+			t.Errorf("a transfer that was due after %d ms has the latency %d ms, want %d", due, got, want)
+		}
+	}
+}
+
+func TestEachRegionHasAStream(t *testing.T) {
+	for _, c := range []struct {
+		regions map[int]string
+		want    []int
+	}{
+		{map[int]string{0: "", 1: "", 2: "", 3: "", 4: ""}, []int{0, 1, 2, 3}},
+		{map[int]string{0: "far", 1: "far", 2: "far", 3: "far", 4: "near"}, []int{0, 4, 1, 2}},
+		{map[int]string{0: "a", 1: "b", 2: "c", 3: "d", 4: "e"}, []int{0, 1, 2, 3, 4}},
+	} {
+		if got := coverRegions(spreadStreams(4, 5), c.regions); !slices.Equal(got, c.want) {
+			t.Errorf("%v: got the streams %v, want %v", c.regions, got, c.want)
 		}
 	}
 }

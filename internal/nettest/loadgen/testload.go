@@ -104,7 +104,7 @@ func (l *Load) run(ctx context.Context, rate int) {
 	l.generator = transfers.New(o)
 	l.driver = &driver{
 		Schedule: testSchedule{l.generator}, Lock: &l.mu, Dialer: dialer, Nodes: l.nodes, Height: status.Height,
-		Streams: spreadStreams(streams, max(streams, len(l.nodes))), StallTimeout: transfers.CommitTimeout,
+		Streams: coverRegions(spreadStreams(streams, max(streams, len(l.nodes))), o.Regions), StallTimeout: transfers.CommitTimeout,
 	}
 	l.driver.Start()
 	l.mu.Unlock()
