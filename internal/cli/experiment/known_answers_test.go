@@ -221,7 +221,7 @@ func TestSustainedRatesAgreeWithAKnownCapacity(t *testing.T) {
 		q := queue{interval: 0.2 + 5*random.Float64(), capacity: float64(100 + random.IntN(900))}
 		q.firstBlock = q.interval * random.Float64()
 		q.stepStart = q.interval * float64(20*random.IntN(2)) // a step before it can leave a backlog
-		intervals := 2 * math.Pow(20, random.Float64())
+		intervals := 0.5 * math.Pow(80, random.Float64())
 		q.stepEnd = q.stepStart + intervals*q.interval
 		rate := int(q.capacity * (0.5 + 1.2*random.Float64()))
 

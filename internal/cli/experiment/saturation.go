@@ -105,6 +105,9 @@ func judgeRate(r Row, rate int) rateOutcome {
 		nextBlock := committed / float64(max(1, r.Blocks-1))
 		mayBeSustained = committed+nextBlock >= required
 	}
+	if lacksWholeInterval := r.Blocks < 2 && r.FailedRounds == 0; lacksWholeInterval {
+		isSustained, mayBeSustained = false, true
+	}
 
 	switch {
 	case isSustained:
