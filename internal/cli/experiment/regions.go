@@ -113,7 +113,7 @@ func ExplainEmptyRegion(regions int) string {
 	if regions > transfers.MaxSenders {
 		return fmt.Sprintf("%s: not measured. The load reaches only %d regions at a time, which it picks at random.", noValue, transfers.MaxSenders)
 	}
-	return noValue + ": the region got no transfer in this step. It had no running node, or the load was too short to reach it."
+	return noValue + ": the region got no transfer in this step. It had no validator, or none that ran, or the load was too short to reach it."
 }
 
 func (e *Experiment) explainEmptyRegions() string {
