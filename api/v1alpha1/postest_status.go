@@ -158,6 +158,10 @@ type TestStepStatus struct {
 	// +optional
 	MaxBlockTime metav1.Duration `json:"maxBlockTime,omitzero"`
 
+	// blockSpan is the time from the step's first block to its last one. The mean block time follows from it.
+	// +optional
+	BlockSpan metav1.Duration `json:"blockSpan,omitzero"`
+
 	// finality is the time from the header of a block to its first commit. It is absent if no node has reported the
 	// commit of a block that counts.
 	// +optional

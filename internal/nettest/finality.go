@@ -7,16 +7,22 @@ import (
 	"github.com/posnet/posnet/api/v1alpha1"
 )
 
-// MeanBlockTime returns the duration of a step divided by its blocks. There is none without a block.
+// MeanBlockTime returns the mean time between the blocks of a step. There is none with fewer than two.
 //
-// The mean of the gaps between the blocks would miss a halt after the last one. This one includes it. In return, a step can
-// end just before a block or just after it, so the mean of a steady chain can be off by one block.
+// The gaps between the blocks miss a halt before the first one and after the last one. So the result is at least the mean that
+// counts those two pauses as whole gaps. On a steady chain they are shorter, and the gaps give the exact time.
+//
+// For example, blocks after 1, 2 and 3 s have the mean 1 s in a step of 3.5 s, and 5 s in a step of 20 s.
 func MeanBlockTime(s *v1alpha1.TestStepStatus) (mean time.Duration, isKnown bool) {
 	blocks := countBlocks(s)
-	if blocks == 0 || s.Duration.Duration <= 0 {
+	if blocks < 2 || s.Duration.Duration <= 0 {
 		return 0, false
 	}
-	return s.Duration.Duration / time.Duration(blocks), true
+
+	ofGaps := s.BlockSpan.Duration / time.Duration(blocks-1)
+	withPauses := s.Duration.Duration / time.Duration(s.InFlight+blocks+1)
+
+	return max(ofGaps, withPauses), true
 }
 
 // Finality returns the percentiles of the time from the header of a step's blocks to their first commit. There are none if

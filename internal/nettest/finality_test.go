@@ -57,7 +57,8 @@ func TestConditionsDoNotPassWithoutSamples(t *testing.T) {
 		blocks []nettest.Block
 		want   string
 	}{
-		"a block":               {finality + " && " + blockTime, []nettest.Block{finalIn(0)}, "a/after Held"},
+		"two blocks":            {finality + " && " + blockTime, []nettest.Block{finalIn(0), finalIn(0)}, "a/after Held"},
+		"one block":             {blockTime, []nettest.Block{finalIn(0)}, "Error: .*blockTime is not known"},
 		"no block":              {blockTime, nil, "Error: .*blockTime is not known"},
 		"no reported commit":    {finality, []nettest.Block{{Winner: "alice"}}, "Error: .*finality.p99 is not known"},
 		"a commit before":       {finality, []nettest.Block{finalIn(time.Second), early}, "Error: .*finality.p99 is not known"},
@@ -88,27 +89,31 @@ func TestBlocksInFlightHaveNoFinality(t *testing.T) {
 	wantFinality(t, p.step(), time.Second, time.Second)
 }
 
-func TestBlockTimeIncludesTheLastPause(t *testing.T) {
+func TestBlockTimeIncludesOnlyAnUnusualLastPause(t *testing.T) {
 	p := newPollFixture(t, "steps: [{name: a, for: 1m}]")
 	p.begin("a")
 
 	p.addBlock(time.Second, finalIn(0))
-	p.addBlock(2*time.Second, finalIn(0))
-	p.poll(10 * time.Second)
+	p.addBlock(3*time.Second, finalIn(0))
 
-	if got := p.values["blockTime"]; got != 5*time.Second {
-		t.Errorf("two blocks in ten seconds have the block time %v", got)
+	// The step then lasts 4, 5 and 12 s.
+	for _, c := range []struct{ wait, want time.Duration }{{4, 2}, {1, 2}, {7, 4}} {
+		p.poll(c.wait * time.Second)
+		if got := p.values["blockTime"]; got != c.want*time.Second {
+			t.Errorf("after %v, the block time is %v, want %d s", p.step().Duration, got, c.want)
+		}
 	}
 }
 
-// The mean is highest just before a block, which no observation needs to see.
+// A halt raises the mean until its next block, which no observation needs to see.
 func TestAlwaysSeesTheBlockTimeBeforeABlock(t *testing.T) {
 	p := newPollFixture(t, `steps: [{name: a, for: 1m, always: "blockTime < duration('4s')"}]`)
 	p.begin("a")
 
-	p.addBlock(time.Second, finalIn(0))
-	p.addBlock(5*time.Second, finalIn(0))
-	p.poll(6 * time.Second)
+	for _, at := range []time.Duration{1, 2, 15} {
+		p.addBlock(at*time.Second, finalIn(0))
+	}
+	p.poll(16 * time.Second)
 
 	p.want("a/always Violated: .*blockTime = 5s")
 }

@@ -93,6 +93,7 @@ func (r *recorder) applyBlock(b *Block) {
 	r.applyRound(int64(b.Round))
 
 	seen := r.status.Network
+	gap := r.at.Sub(seen.BlockTime.Time)
 	seen.Height = toInt64(b.Height)
 	seen.BlockTime = metav1.NewMicroTime(r.at)
 	seen.Round = 0
@@ -115,6 +116,9 @@ func (r *recorder) applyBlock(b *Block) {
 		addTurn(&s.Won, b.Winner)
 		for _, name := range b.Missed {
 			addTurn(&s.Missed, name)
+		}
+		if countBlocks(s) > 1 {
+			s.BlockSpan.Duration += gap
 		}
 		if b.HasFinality {
 			addFinality(s, b.Finality)

@@ -15,13 +15,13 @@ import (
 	"github.com/posnet/posnet/internal/nettest"
 )
 
-// blockStudy has no load, and about ten empty blocks.
+// blockStudy has no load, and up to a dozen empty blocks.
 func blockStudy(seed uint64, rng *rand.Rand) study {
 	s := randomStudy(seed, rng)
 	s.rate = 0
 	s.builder = object{"when": "true"}
-	s.interval = millisecondsBetween(rng, 100, 200)
-	s.length = 12 * s.interval
+	s.interval = millisecondsBetween(rng, 250, 400)
+	s.length = time.Duration(between(rng, 4, 12)) * (s.interval + 3*s.latency)
 	s.measures = object{
 		"blockTime": "double(int(blockTime)) / 1e9",
 		"p50":       "double(int(finality.p50)) / 1e9",
@@ -60,9 +60,9 @@ func TestBlockTakesThreeMessageDelays(t *testing.T) {
 			r := s.result(t)
 			r.checkFinality(t, 3*s.latency, 3*s.latency)
 
-			// The step can end just before a block, or just after it.
-			blocks := float64(s.length) / float64(s.interval+3*s.latency)
-			r.check(t, "blockTimeSeconds", *r.BlockTimeSeconds, r.Seconds/(blocks+1), r.Seconds/(blocks-1))
+			const precision = 0.001
+			gap := (s.interval + 3*s.latency).Seconds()
+			r.check(t, "blockTimeSeconds", *r.BlockTimeSeconds, gap-precision, gap+precision)
 			r.checkMeasure(t, "blockTime", *r.BlockTimeSeconds)
 		})
 	})

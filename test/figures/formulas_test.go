@@ -100,7 +100,7 @@ func TestOverloadedNetworkCommitsItsCapacity(t *testing.T) {
 	})
 }
 
-// checkShare allows five standard deviations, which a fair draw exceeds less than once in a million times.
+// checkShare allows five standard deviations, which a fair draw exceeds about once in a million times.
 func checkShare(t *testing.T, name string, got, want float64, blocks int64) {
 	t.Helper()
 
@@ -109,12 +109,12 @@ func checkShare(t *testing.T, name string, got, want float64, blocks int64) {
 	}
 }
 
-// stakeStudy has about 100 empty blocks, and an entry with most of the stake.
+// stakeStudy has about 300 empty blocks. Each validator has over a fifth of the stake, so that half or twice its share stands out.
 func stakeStudy(seed uint64, rng *rand.Rand) study {
 	return study{
-		entries: []entry{{Name: "ann", Stake: between(rng, 40, 90), Replicas: 1}, {Name: "bob", Stake: between(rng, 3, 6), Replicas: 2}},
+		entries: []entry{{Name: "ann", Stake: between(rng, 40, 50), Replicas: 1}, {Name: "bob", Stake: between(rng, 20, 25), Replicas: 2}},
 		builder: object{"when": "true"}, interval: 20 * time.Millisecond,
-		length: 2 * time.Second, seed: seed, latency: time.Millisecond,
+		length: 7 * time.Second, seed: seed, latency: time.Millisecond,
 	}
 }
 

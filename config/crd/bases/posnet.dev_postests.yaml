@@ -1078,6 +1078,10 @@ spec:
                         required:
                         - time
                         type: object
+                      blockSpan:
+                        description: blockSpan is the time from the step's first block
+                          to its last one. The mean block time follows from it.
+                        type: string
                       busiestUplink:
                         description: busiestUplink is absent if no node has a bandwidth.
                         properties:
@@ -1587,6 +1591,10 @@ spec:
                       required:
                       - time
                       type: object
+                    blockSpan:
+                      description: blockSpan is the time from the step's first block
+                        to its last one. The mean block time follows from it.
+                      type: string
                     busiestUplink:
                       description: busiestUplink is absent if no node has a bandwidth.
                       properties:

@@ -45,6 +45,12 @@ func TestBaselineComparesPairs(t *testing.T) {
 	lasting := func(seconds float64, blocks int64, perSecond float64) Row {
 		return Row{Step: "a", Seconds: seconds, Blocks: blocks, Load: &Load{PerSecond: &perSecond}, isMeasured: true}
 	}
+	paced := func(blocks int64) Row {
+		return Row{Step: "a", Seconds: 12, Blocks: blocks, BlockTimeSeconds: new(12 / float64(blocks)), isMeasured: true}
+	}
+	finalAfter := func(p50, p99 float64) []Row {
+		return times(6, Row{Step: "a", Finality: &Finality{P50Seconds: p50, P99Seconds: p99}, isMeasured: true})
+	}
 	failing := Row{Step: "a", isMeasured: true, measureNames: []string{"own"}}
 
 	for name, tt := range map[string]struct {
@@ -74,6 +80,11 @@ func TestBaselineComparesPairs(t *testing.T) {
 		"two blocks":        {times(6, lasting(20, 10, 50)), times(6, lasting(20, 12, 60)), "BLOCKS | 10 | +2 * | +2 to +2 | 6"},
 		"a longer step":     {times(6, lasting(20, 10, 50)), times(6, lasting(40, 20, 70)), "BLOCKS | 10 | - | inconclusive | 0 of 6"},
 		"has a rate":        {times(6, lasting(20, 10, 50)), times(6, lasting(40, 20, 70)), "PER SECOND | 50.0 | +20.0 * | +20.0 to +20.0 | 6"},
+
+		"the time of one block": {times(6, paced(4)), times(6, paced(5)), "BLOCK TIME MS | 3000 | -600 | -600 to -600 | 6"},
+		"that of two blocks":    {times(6, paced(4)), times(6, paced(6)), "BLOCK TIME MS | 3000 | -1000 * | -1000 to -1000 | 6"},
+		"the median finality":   {finalAfter(1, 3), finalAfter(2, 7), "FINALITY P50 MS | 1000 | +1000 * | +1000 to +1000 | 6"},
+		"its 99th percentile":   {finalAfter(1, 3), finalAfter(2, 7), "FINALITY P99 MS | 3000 | +4000 * | +4000 to +4000 | 6"},
 	} {
 		if got := cellsOf(paired(tt.baseline, tt.other).Baseline()); !slices.Contains(got, "new | a | "+tt.want) {
 			t.Errorf("%s: got\n%s\nwant %s", name, strings.Join(got, "\n"), tt.want)

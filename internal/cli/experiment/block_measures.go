@@ -29,7 +29,7 @@ func blockMeasures(rows []Row) (all []measure) {
 	return all
 }
 
-// blockTimeOf resolves what one block more or less would change.
+// blockTimeOf has the resolution of one block more or less, because the end of a step can cut a pause short.
 func blockTimeOf(_ *Combination, r Row) (sample, bool) {
 	if r.BlockTimeSeconds == nil {
 		return sample{}, false

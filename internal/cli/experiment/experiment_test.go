@@ -173,6 +173,7 @@ func TestWinsAreOmittedIfOnlyLuckMovesThem(t *testing.T) {
 		"steps.slow.delay.by":      {unchanged, false},
 		"consensus.proposeTimeout": {func(r *Row) { r.FailedRounds = 1 }, true},
 		"load.rate":                {func(r *Row) { r.Stake["b-1"]++ }, true},
+		"steps.cheat.for":          {func(r *Row) { r.Stake["a"]-- }, true},
 		"validators.a.region":      {unchanged, true},
 		"builder.when":             {unchanged, true},
 		"image":                    {unchanged, true},

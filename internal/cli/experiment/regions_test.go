@@ -22,6 +22,29 @@ func regionalRun(latencies ...v1alpha1.TestRegionLatency) Run {
 	return passedRun(RowsOf(test, nil)...)
 }
 
+// The runs have no overall latency, and the regions differ from each other in each of them. Neither decides.
+func TestChartShowsADifferenceWithinOneRegion(t *testing.T) {
+	seconds := func(n time.Duration) metav1.Duration { return metav1.Duration{Duration: n * time.Second} }
+	withTailInJapan := func(p99 time.Duration) []Run {
+		return []Run{regionalRun(
+			v1alpha1.TestRegionLatency{Region: "europe", P50: seconds(1), P99: seconds(2)},
+			v1alpha1.TestRegionLatency{Region: "japan", P50: seconds(3), P99: seconds(p99)},
+		)}
+	}
+
+	e := grid(numbered("x", 2))
+	e.Combinations[0].Runs, e.Combinations[1].Runs = withTailInJapan(4), withTailInJapan(5)
+
+	panels, _ := e.RegionPanels()
+	var got []bool
+	for _, c := range chartsOf(panels) {
+		got = append(got, c.ShowsDifference)
+	}
+	if want := []bool{false, true}; !slices.Equal(got, want) {
+		t.Errorf("the charts of p50 and p99 show a difference: %v, want %v", got, want)
+	}
+}
+
 func TestCombinationsWithDifferentRegions(t *testing.T) {
 	ms := func(n int) metav1.Duration { return metav1.Duration{Duration: time.Duration(n) * time.Millisecond} }
 	japan := v1alpha1.TestRegionLatency{Region: "japan", Committed: 7, P50: ms(100), P99: ms(200), P99IsLowerBound: true}

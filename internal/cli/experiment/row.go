@@ -26,7 +26,7 @@ type Row struct {
 	MaxRound            int64   `json:"maxRound"`
 	FailedRounds        int64   `json:"failedRounds"`
 
-	// These are absent in a step without blocks.
+	// These are absent in a step with too few blocks.
 	BlockTimeSeconds *float64  `json:"blockTimeSeconds,omitempty"`
 	Finality         *Finality `json:"finality,omitempty"`
 

@@ -18,7 +18,7 @@ func TestRowsHaveTheNumbersOfTheirSteps(t *testing.T) {
 	test.Status.Steps = []v1alpha1.TestStepStatus{
 		{
 			Name: "calm", StartTime: &metav1.MicroTime{}, Duration: metav1.Duration{Duration: 20 * time.Second},
-			FromHeight: 3, Height: 13, MaxRound: 2, FailedRounds: 5,
+			FromHeight: 3, Height: 13, MaxRound: 2, FailedRounds: 5, BlockSpan: metav1.Duration{Duration: 18 * time.Second},
 			Finality: &v1alpha1.TestFinality{P50: metav1.Duration{Duration: time.Second / 4}, P99: metav1.Duration{Duration: 3 * time.Second}},
 			Measures: map[string]string{"share": "0.25", "count": "1e+06"},
 			Load:     &v1alpha1.TestLoadStatus{Sent: 170, Committed: 160, CommittedInStep: new(int64(150)), Waiting: 11},

@@ -10,9 +10,15 @@ func newBlockTable(t *v1alpha1.PosTest) stepTable {
 	blocks := stepTable{Title: "Block time and finality", Header: []any{"Block time", "Finality p50", "Finality p99"}}
 
 	for _, s := range ownSteps(t) {
-		if mean, hasBlocks := nettest.MeanBlockTime(&s); hasBlocks {
+		blockTime := "-"
+		mean, hasMean := nettest.MeanBlockTime(&s)
+		if hasMean {
+			blockTime = describeLatency(mean, false)
+		}
+
+		if hasMean || s.Finality != nil {
 			p50, p99 := describeFinality(&s)
-			blocks.Rows = append(blocks.Rows, []any{s.Name, describeLatency(mean, false), p50, p99})
+			blocks.Rows = append(blocks.Rows, []any{s.Name, blockTime, p50, p99})
 		}
 	}
 	return blocks
