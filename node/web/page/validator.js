@@ -86,8 +86,17 @@ function yieldOf(v, total) {
   return (yieldBlocks * reward * (1 - (v.commissionPercent ?? 0) / 100)) / total;
 }
 
-/** Returns the key of the label for a region in a list, which is empty in a network without regions. */
-export const regionKeys = () => (status.value?.regions?.hash ? ["region"] : []);
+/** Returns the keys of the labels for a region and for a bandwidth, if the network has them. */
+export const linkKeys = () => [
+  ...(status.value?.regions?.hash ? ["region"] : []),
+  ...(status.value?.bandwidth?.hash ? ["bandwidth"] : []),
+];
+
+/** @param {number | undefined} bits per second; undefined for a node without a limit */
+function bandwidthOf(bits) {
+  if (!bits) return "–";
+  return bits < 1e9 ? `${bits / 1e6}\u00a0Mbit/s` : `${bits / 1e9}\u00a0Gbit/s`;
+}
 
 /**
  * Returns what is known of a validator, by the key of its label.
@@ -110,6 +119,7 @@ export function describe(v, peers) {
     "height": heightOf(v, v.height ?? report?.height),
     "version": clean(report?.version) || "–",
     "region": clean(isSelf ? status.value?.regions?.own : peer?.region ?? v.region) || "–",
+    "bandwidth": bandwidthOf(isSelf ? status.value?.bandwidth?.uplink?.bitsPerSecond : (peer ?? v).bitsPerSecond),
     "account": html`<${Account} id=${v.key} />`,
     "stake.power": percent(v.effectiveStake / total),
     "stake.yield": percent(yieldOf(v, total)),
@@ -150,7 +160,7 @@ export function ValidatorView({ id }) {
   const won = blocks.value.filter((b) => b.key === v.key).slice(-shownBlocks).reverse();
   const figures = v.state ? stakingFigures : ["stake", ...draws];
   const stakeDetails = [...(v.state ? [...draws, "stake"] : []), "stake.next"];
-  const details = [...regionKeys(), ...stakeDetails, "height", "version", "account"];
+  const details = [...linkKeys(), ...stakeDetails, "height", "version", "account"];
 
   /** @param {string[]} keys */
   const pick = (keys) => keys.map((key) => [t(key), values[key]]);

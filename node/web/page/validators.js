@@ -8,7 +8,7 @@ import { StakeShares } from "./shares.js";
 import { Strip } from "./strip.js";
 import { clean, number, t } from "./text.js";
 import { Card, Participant, Table, Verdict, Who, allValidators, byName, html, initials, useNode } from "./ui.js";
-import { SlashLink, State, describe, regionKeys, yieldNote } from "./validator.js";
+import { SlashLink, State, describe, linkKeys, yieldNote } from "./validator.js";
 
 /** @import { Peer, ValidatorStatus } from "./client.js" */
 
@@ -28,7 +28,7 @@ export function Validators() {
   const peers = data?.peers ?? [];
   const bonds = staking.value;
   const figures = bonds ? [...stakingColumns, ...(bonds.totals.burned ? ["stake.slashed"] : [])] : plainColumns;
-  const columns = [...regionKeys(), ...figures];
+  const columns = [...linkKeys(), ...figures];
   const list = [...allValidators.value].sort((a, b) => b.effectiveStake - a.effectiveStake || byName(a, b));
 
   const rows = list.map((v) => {

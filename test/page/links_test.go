@@ -6,7 +6,7 @@ import (
 	"github.com/posnet/posnet/posnettest"
 )
 
-func TestPageFollowsRegions(t *testing.T) {
+func TestPageFollowsRegionsAndBandwidths(t *testing.T) {
 	t.Parallel()
 
 	p := newTab(t)
@@ -18,4 +18,9 @@ func TestPageFollowsRegions(t *testing.T) {
 
 	network.Set("validators: [{name: alice, region: japan}, {name: bob, region: europe}]")
 	p.awaitText(`(?s)alice\s+● online\s+japan\s.*bob\s+● online\s+europe\s`)
+	p.assertNoText("Bandwidth")
+
+	network.Set("validators: [{name: alice, bandwidth: 1500Mbit}, {name: bob, bandwidth: 20Mbit}]")
+	p.awaitText(`(?s)japan\s+1\.5.Gbit/s\s.*europe\s+20.Mbit/s\s`)
+	p.keepPicture("bandwidths")
 }
