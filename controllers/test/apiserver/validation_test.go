@@ -57,6 +57,7 @@ func TestInvalidManifests(t *testing.T) {
 		},
 		"a class without a type": {"alpha", singleValidator + "  api: {service: {loadBalancerClass: a}}\n", "only a load balancer has a class"},
 		"another policy":         {"alpha", singleValidator + "  storage: {whenDeleted: Perhaps}\n", "supported values: \"Retain\", \"Delete\""},
+		"a bandwidth in bytes":   {"alpha", "  validators: [{name: alice, stake: 1, bandwidth: 20MB}]\n", "such as 20Mbit"},
 		"a long round trip":      {"alpha", singleValidator + "  regions: [{name: lab, roundTrips: {japan: 1001ms}}]\n", "from 0s to 1s"},
 		"a negative round trip":  {"alpha", singleValidator + "  regions: [{name: lab, roundTrips: {japan: -1ms}}]\n", "from 0s to 1s"},
 		"no image":               {"alpha", singleValidator + "  image: \"\"\n", "should be at least 1 chars long"},

@@ -18,7 +18,7 @@ func TestTestsAndRegionsOfReleaseContinue(t *testing.T) {
 		regions := c.regions()
 
 		c.clock.SetTime(interrupted.Network.Time.Add(time.Second))
-		c.deliverRegions()
+		c.deliverLinks()
 		c.reconcile()
 		c.wantDeletedSoon()
 		c.wantDeletedSoon()

@@ -52,3 +52,24 @@ func TestRegionsChangeWithoutRestart(t *testing.T) {
 	}
 	r.assertPodsUnchanged("alpha", before)
 }
+
+func TestStepsChangeAndRemoveBandwidths(t *testing.T) {
+	t.Parallel()
+	r := newTestEnv(t)
+	r.apply("alpha", "  validators: [{name: alice, stake: 5, bandwidth: 1Gbit}, {name: bob, stake: 5}]\n"+activeBuilder)
+	r.awaitReady("alpha")
+	before := r.pods("alpha")
+
+	r.createTest("swap", `
+  network: alpha
+  steps:
+    - {name: one, apply: {validators: [{name: alice, bandwidth: null}]}, until: "blocks >= 1"}
+    - {name: two, apply: {validators: [{name: bob, bandwidth: 20Mbps}]}, until: "blocks >= 1"}
+`)
+	r.awaitVerdict("swap", v1alpha1.VerdictPassed, "")
+
+	if v := r.awaitReady("alpha").Status.ValidatorStatuses; v[0].Bandwidth != "" || v[1].Bandwidth != "20Mbit" {
+		t.Errorf("the statuses are %+v", v)
+	}
+	r.assertPodsUnchanged("alpha", before)
+}
