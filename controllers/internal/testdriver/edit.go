@@ -1,8 +1,11 @@
 package testdriver
 
 import (
+	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -117,7 +120,7 @@ func (r *Runner) findRejectedEdit(ctx context.Context, n *Network) string {
 func (r *Runner) previewEdit(
 	ctx context.Context, n *Network, edit *unstructured.Unstructured,
 ) (int64, error) {
-	u, err := r.applyEdit(ctx, n.Test, edit, client.DryRunAll)
+	u, err := r.applyEdit(ctx, n.Test, edit, metav1.DryRunAll)
 	if err != nil {
 		return 0, err
 	}
@@ -138,11 +141,46 @@ func (r *Runner) previewEdit(
 
 // applyEdit returns the edited network.
 func (r *Runner) applyEdit(
-	ctx context.Context, t *Test, edit *unstructured.Unstructured, options ...client.ApplyOption,
+	ctx context.Context, t *Test, edit *unstructured.Unstructured, dryRun ...string,
 ) (*unstructured.Unstructured, error) {
+	manager := editManagerPrefix + string(t.UID)
+	if containsNull(edit.Object["spec"]) {
+		return r.patchEdit(ctx, edit, &client.PatchOptions{FieldManager: manager, DryRun: dryRun})
+	}
+
 	u := edit.DeepCopy()
-	options = append(options, client.FieldOwner(editManagerPrefix+string(t.UID)), client.ForceOwnership)
-	return u, r.Client.Apply(ctx, client.ApplyConfigurationFromUnstructured(u), options...)
+	options := &client.ApplyOptions{FieldManager: manager, DryRun: dryRun, Force: new(true)}
+	return u, r.Client.Apply(ctx, client.ApplyConfigurationFromUnstructured(u), options)
+}
+
+// patchEdit makes an edit that removes a field, such as "bandwidth: null". Server-side apply rejects null, and cannot
+// remove a field of another manager.
+func (r *Runner) patchEdit(
+	ctx context.Context, edit *unstructured.Unstructured, options *client.PatchOptions,
+) (*unstructured.Unstructured, error) {
+	live := stored.Kind(v1alpha1.Kind)
+	if err := r.APIReader.Get(ctx, client.ObjectKeyFromObject(edit), live); err != nil {
+		return nil, err
+	}
+	live.SetResourceVersion(cmp.Or(edit.GetResourceVersion(), live.GetResourceVersion()))
+
+	changes, _ := json.Marshal(edit.Object["spec"]) // it was decoded from JSON
+	u := live.DeepCopy()
+	if err := manifest.MergeFields(u.Object, changes); err != nil {
+		return nil, err
+	}
+
+	return u, r.Client.Patch(ctx, u, client.MergeFromWithOptions(live, client.MergeFromWithOptimisticLock{}), options)
+}
+
+func containsNull(value any) bool {
+	switch value := value.(type) {
+	case map[string]any:
+		return containsNull(slices.Collect(maps.Values(value)))
+	case []any:
+		return slices.ContainsFunc(value, containsNull)
+	}
+	return value == nil
 }
 
 // restoreManagers returns the edited fields to their previous managers, and removes the managers of all tests.

@@ -63,8 +63,8 @@ func TestStepsChangeAndRemoveBandwidths(t *testing.T) {
 	r.createTest("swap", `
   network: alpha
   steps:
-    - {name: one, apply: {validators: [{name: alice, bandwidth: null}]}, until: "blocks >= 1"}
-    - {name: two, apply: {validators: [{name: bob, bandwidth: 20Mbps}]}, until: "blocks >= 1"}
+    - {name: one, apply: {validators: [{name: bob, bandwidth: 20Mbps}]}, until: "blocks >= 1"}
+    - {name: two, apply: {validators: [{name: alice, bandwidth: null}]}, until: "blocks >= 1"}
 `)
 	r.awaitVerdict("swap", v1alpha1.VerdictPassed, "")
 
