@@ -78,6 +78,9 @@ func loadNodes(n *v1alpha1.PosNetwork, t *v1alpha1.PosTest) []string {
 
 func loadPod(n *v1alpha1.PosNetwork, t *v1alpha1.PosTest, image string) corev1.PodSpec {
 	command := []string{"load", "--rate", strconv.Itoa(int(t.Spec.Load.Rate)), "--listen", portSuffix(PortAPI)}
+	if size := t.Spec.Load.DataBytes; size > 0 { // a generator of 0.10.0 exits at this flag, instead of sending no data
+		command = append(command, "--data-bytes", strconv.Itoa(int(size)))
+	}
 	for _, v := range loadNodes(n, t) {
 		command = append(command, NodeAddress(n, v))
 	}

@@ -1,6 +1,8 @@
 package resources_test
 
 import (
+	"regexp"
+	"strings"
 	"testing"
 
 	batchv1 "k8s.io/api/batch/v1"
@@ -45,6 +47,20 @@ func TestLoadPodHasItsOwnImageAndResources(t *testing.T) {
 		}
 		if !equality.Semantic.DeepEqual(n, before) {
 			t.Errorf("%s: the network has changed", name)
+		}
+	}
+}
+
+// A generator of 0.10.0 exits at the flag, so only a load with data gets it.
+func TestLoadPodGetsTheSizeOfItsData(t *testing.T) {
+	n := network(t, "apiVersion: posnet.dev/v1alpha1\nkind: PosNetwork\nmetadata: {name: net}\nspec: {validators: [{name: ann, stake: 1}]}")
+
+	for size, want := range map[int32]string{0: "", 512: "--data-bytes 512"} {
+		test := &v1alpha1.PosTest{Spec: v1alpha1.PosTestSpec{Load: &v1alpha1.TestLoad{Rate: 7, DataBytes: size}}}
+		command := resources.Load(n, test, "operator")[1].(*batchv1.Job).Spec.Template.Spec.Containers[0].Command
+
+		if got := regexp.MustCompile(`--data-bytes \d+`).FindString(strings.Join(command, " ")); got != want {
+			t.Errorf("with %d bytes, the command is %q", size, command)
 		}
 	}
 }

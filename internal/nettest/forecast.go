@@ -55,7 +55,7 @@ func (f forecast) isIdle() bool { return (f.isDue || f.isPossible) && !f.isPromp
 // would produce.
 func forecastBlock(n *v1alpha1.PosNetwork, load *v1alpha1.TestLoad) forecast {
 	height := uint64(n.Status.Height) + 1
-	rate := ptr.Deref(load, v1alpha1.TestLoad{}).Rate
+	offered := ptr.Deref(load, v1alpha1.TestLoad{})
 	minInterval := ptr.Deref(n.Spec.Consensus.MinBlockInterval, metav1.Duration{}).Duration
 
 	var f forecast
@@ -79,8 +79,8 @@ func forecastBlock(n *v1alpha1.PosNetwork, load *v1alpha1.TestLoad) forecast {
 			failures = append(failures, err)
 		}
 
-		delay, isDue := ruleDelay(rule, height, rate)
-		if rate == 0 { // no change of the pool triggers an evaluation
+		delay, isDue := ruleDelay(rule, height, offered)
+		if offered.Rate == 0 { // no change of the pool triggers an evaluation
 			delay += time.Duration(v.Builder.Interval)
 		}
 		if isDue && (!f.isDue || delay < f.delay) {
@@ -96,14 +96,15 @@ func forecastBlock(n *v1alpha1.PosNetwork, load *v1alpha1.TestLoad) forecast {
 	return f
 }
 
-// ruleDelay returns about how long after a block a rule becomes true, at a rate of transfers per second.
-func ruleDelay(rule *blockbuilder.Rule, height uint64, rate int32) (time.Duration, bool) {
+// ruleDelay returns about how long after a block a rule becomes true, under a load.
+func ruleDelay(rule *blockbuilder.Rule, height uint64, load v1alpha1.TestLoad) (time.Duration, bool) {
+	rate := load.Rate
 	backlog := min(max(int(rate)*backlogSeconds, minBacklog), maxBacklog)
 	for delay := time.Second; delay <= maxForecast; delay += max(time.Second, (delay / 10).Truncate(time.Second)) {
 		in := blockbuilder.Inputs{Height: height, Idle: delay}
 		if rate > 0 {
 			in.Size = min(int(rate)*int(delay/time.Second), backlog)
-			in.Bytes = in.Size * transferBytes
+			in.Bytes = in.Size * (transferBytes + int(load.DataBytes))
 			in.Span = delay - time.Second/time.Duration(rate)
 			in.Age = delay
 		}

@@ -34,6 +34,7 @@ func TestForecastFindsWhenTheFirstRuleBecomesTrue(t *testing.T) {
 		{"no records without a load", forecastRule("pool.size > 0 || pool.age > duration('0s')"), never},
 		{"records", forecastRule("pool.size >= 50").rate(10), "5s"},
 		{"128 bytes for each", forecastRule("pool.bytes >= 6400").rate(10), "5s"},
+		{"and their data", forecastRule("pool.bytes >= 6400").rate(10).with(func(f viewFixture) { f.test.load.DataBytes = 192 }), "2s"},
 		{"the age of the first record", forecastRule("pool.age >= duration('3s')").rate(10), "3s"},
 		{"the span up to the last one", forecastRule("pool.span >= duration('2900ms')").rate(10), "3s"},
 		{"the span is less than the age", forecastRule("pool.span > duration('2900ms')").rate(10), "4s"},

@@ -108,11 +108,12 @@ func (r *run) prepareVariables(changes []change) variables {
 	return variables{view: r.view, hasEvents: hasEvents}
 }
 
-// measureLoad counts the transfers since the previous observation. That can add commits to finished steps, so it returns
-// their counts from before, for measurer.revise.
+// measureLoad counts the transfers and the use of the uplinks since the previous observation. That can add commits to
+// finished steps, so it returns their counts from before, for measurer.revise.
 func (r *run) measureLoad(j *judge) (earlierCommits map[int]int64) {
 	earlierCommits = measurer{j.vars}.earlierCommits()
 	loadMeter{r.view}.measure(&j.sample)
+	uplinkMeter{r.view}.measure()
 	inFlight{r.view}.countRecords()
 
 	return earlierCommits

@@ -86,6 +86,7 @@ func lengthen(status *v1alpha1.PosTestStatus) {
 		s := &status.Steps[i]
 		s.Won, s.Missed = turns, turns
 		s.Finality = &v1alpha1.TestFinality{Blocks: 99_999_999, P50: latency, P99: latency}
+		s.BusiestUplink = &v1alpha1.TestUplink{Node: names[0], BusyTime: latency, Period: latency, LongestWait: latency}
 
 		for j, l := range s.LatencyByRegion {
 			s.LatencyByRegion[j] = v1alpha1.TestRegionLatency{
@@ -97,7 +98,12 @@ func lengthen(status *v1alpha1.PosTestStatus) {
 	const histogramBytes = 2 * 3000 // of the current step and of spec.always, each with 1000 full buckets
 	status.Steps[1].Finality.Histogram = make([]byte, histogramBytes)
 
+	at := *status.StartTime // a running test has the counters
+	uplink := v1alpha1.TestUplinkCounters{Since: at, Time: at, TotalBusyTime: latency, BusyTime: latency, LongestWait: latency}
+	status.Network.Counters = map[string]v1alpha1.TestNodeCounters{}
+
 	for i := range status.Nodes {
+		status.Network.Counters[names[i]] = v1alpha1.TestNodeCounters{Uplink: uplink}
 		status.Nodes[i].ReplicaOf = names[i]
 	}
 

@@ -40,12 +40,16 @@ func (s *step) findContradictions(path *field.Path) field.ErrorList {
 	return errs
 }
 
-// CheckNetwork checks that a network has what the test needs: a faucet for the load, the validators that
-// steps and expressions name, and enough honest stake. It takes the edits of earlier steps into account.
+// CheckNetwork checks that a network has what the test needs: a faucet and room for the data of the load, the
+// validators that steps and expressions name, and enough honest stake. It takes the edits of earlier steps into account.
 func (t *Test) CheckNetwork(network *v1alpha1.PosNetworkSpec) (err error) {
 	if t.load != nil && !ptr.Deref(network.Faucet.Enabled, false) {
 		return fmt.Errorf("the faucet of network %s is disabled, and the load needs tokens: "+
 			"set faucet.enabled to true, or remove the load", t.network)
+	}
+	if limit := ptr.Deref(network.Ledger.MaxDataBytes, 0); t.load != nil && t.load.DataBytes > limit {
+		return fmt.Errorf("load.dataBytes is %d, but ledger.maxDataBytes of network %s is %d: "+
+			"send less, or raise that limit in a new chain", t.load.DataBytes, t.network, limit)
 	}
 
 	if hasEdits := slices.ContainsFunc(t.steps, func(s step) bool { return s.Apply != nil }); hasEdits {

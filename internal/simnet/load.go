@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/manifest/topology"
 	"github.com/posnet/posnet/internal/nettest/transfers"
 	"github.com/posnet/posnet/node/rpc/errdefs"
@@ -20,14 +21,15 @@ const (
 )
 
 // startLoad creates the generator.
-func (n *network) startLoad(rate int) {
+func (n *network) startLoad(load *v1alpha1.TestLoad) {
 	regions := map[int]string{}
 	for _, planned := range n.planned.Nodes {
 		regions[n.index(planned.Name)] = n.planned.Regions.Nodes[planned.Name]
 	}
 
 	n.load = transfers.New(transfers.Options{
-		Rate: rate, Nodes: len(n.planned.Nodes), Regions: regions, Network: n.id, FaucetMax: n.genesis.Params.FaucetMax,
+		Rate: int(load.Rate), DataBytes: int(load.DataBytes),
+		Nodes: len(n.planned.Nodes), Regions: regions, Network: n.id, FaucetMax: n.genesis.Params.FaucetMax,
 		Seed: types.Hash(topology.SeededKey(n.seed, "load", "").Public()),
 	})
 	n.OnCommit(n.accountForBlock)

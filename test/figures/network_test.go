@@ -35,10 +35,11 @@ type object = map[string]any
 
 // entry is an item of spec.validators.
 type entry struct {
-	Name     string `json:"name"`
-	Stake    int    `json:"stake"`
-	Replicas int    `json:"replicas"`
-	Region   string `json:"region,omitempty"`
+	Name      string `json:"name"`
+	Stake     int    `json:"stake"`
+	Replicas  int    `json:"replicas"`
+	Region    string `json:"region,omitempty"`
+	Bandwidth string `json:"bandwidth,omitempty"`
 }
 
 // study is a network, and a test with the single step "measure".
@@ -47,6 +48,8 @@ type study struct {
 	roundTrip time.Duration // between any two regions of the entries
 	builder   object
 	interval  time.Duration // consensus.minBlockInterval
+
+	maxDataBytes int // of the ledger
 
 	rate   int // of the load, which the test has only if this is positive
 	length time.Duration
@@ -124,6 +127,9 @@ func (s study) manifest(t *testing.T) string {
 	network := object{"validators": s.entries, "builder": s.builder, "consensus": object{"minBlockInterval": s.interval.String()}}
 	if regions := s.regions(); len(regions) > 0 {
 		network["regions"] = regions
+	}
+	if s.maxDataBytes > 0 {
+		network["ledger"] = object{"maxDataBytes": s.maxDataBytes}
 	}
 
 	test := object{"network": "study", "steps": []object{{"name": "measure", "for": s.length.String()}}}

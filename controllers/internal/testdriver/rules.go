@@ -3,6 +3,7 @@ package testdriver
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -114,10 +115,14 @@ func (t *Test) findLoadFailure() string {
 		return ""
 	}
 
-	if exit := containers.Status(t.loadPod, containers.Load).State.Terminated; exit != nil {
+	switch exit := containers.Status(t.loadPod, containers.Load).State.Terminated; {
+	case exit == nil:
+		return ""
+	case strings.Contains(exit.Message, "unknown flag: --data-bytes"):
+		return "the load generator is too old for load.dataBytes: set load.image to an image of posnet 0.11.0 or later"
+	default:
 		return "the load generator exited: " + statustext.DescribeExit(exit)
 	}
-	return ""
 }
 
 // restoredVerdict returns the verdict of a restored test, and a clause that explains it. The verdict of the record is

@@ -197,6 +197,10 @@ func TestFindLoadFailure(t *testing.T) {
 			exited := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}}
 			n.Test.loadPod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: containers.Load, State: exited}}
 		}, "exited"},
+		"too old for data": {func(n *Network) {
+			exited := corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{Message: "Error: unknown flag: --data-bytes\n"}}
+			n.Test.loadPod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: containers.Load, State: exited}}
+		}, "load.image"},
 	} {
 		n := newNetwork()
 		n.Test.orders.Load, n.Test.loadPod = true, &corev1.Pod{}

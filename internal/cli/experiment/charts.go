@@ -136,7 +136,7 @@ func (e *Experiment) newPanel(title string, d drawing) Panel {
 		}
 	}
 
-	for _, m := range e.measures() {
+	for _, m := range slices.Concat(e.measures(), e.uplinkMeasures()) {
 		p.add(d, m)
 	}
 

@@ -63,6 +63,7 @@ func columns(factors []Factor, rows []Row) []column {
 		finalityColumn("p99Seconds", func(f *Finality) float64 { return f.P99Seconds }),
 	)
 	all = append(all, regionColumns(rows)...)
+	all = append(all, uplinkColumns(rows)...)
 	all = append(all, measureColumns(rows)...)
 	all = append(all, validatorColumns("stake", rows, func(r Row) map[string]int64 { return r.Stake })...)
 	all = append(all, validatorColumns("won", rows, func(r Row) map[string]int64 { return r.Won })...)

@@ -50,7 +50,7 @@ type Experiment struct {
 	Combinations []Combination // in the order of Combine
 	Repeats      int           // how many runs each combination has, unless the experiment was interrupted
 
-	HasRealNodes bool // the simulator has no processors, so it finds no highest rate
+	HasRealNodes bool // the simulator has no processors, so only a bandwidth gives it a highest rate
 	HasBaseline  bool // the values of the first factor are compared with its first one
 }
 

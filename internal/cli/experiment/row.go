@@ -40,6 +40,9 @@ type Row struct {
 	// LatencyByRegion has an entry for each region with a validator.
 	LatencyByRegion map[string]RegionLatency `json:"latencyByRegion,omitempty"`
 
+	// BusiestUplink is absent if no node has a bandwidth.
+	BusiestUplink *Uplink `json:"busiestUplink,omitempty"`
+
 	// Measures are the results of spec.measures. One that had an error is absent.
 	Measures map[string]float64 `json:"measures,omitempty"`
 
@@ -146,6 +149,9 @@ func (r *Row) setNumbers(s *v1alpha1.TestStepStatus) {
 	}
 
 	r.setRegions(s.LatencyByRegion)
+	if u := s.BusiestUplink; u != nil {
+		r.BusiestUplink = &Uplink{Node: u.Node, UsedPercent: nettest.UsedPercent(u), LongestWaitSeconds: u.LongestWait.Seconds()}
+	}
 
 	r.Measures = map[string]float64{}
 	for name, text := range s.Measures {

@@ -2,6 +2,7 @@ package experiment
 
 import (
 	"reflect"
+	"slices"
 	"testing"
 	"time"
 
@@ -45,5 +46,23 @@ func TestRowsHaveTheNumbersOfTheirSteps(t *testing.T) {
 	}
 	if final := rows[2]; final.hasFaults || !final.isFinal {
 		t.Errorf("the final check has the row %+v", final)
+	}
+}
+
+func TestUplinkTableNamesTheMostFrequentNode(t *testing.T) {
+	run := func(node string, percent float64) Run {
+		row := measured("a", 50, nil)
+		row.BusiestUplink = &Uplink{Node: node, UsedPercent: percent, LongestWaitSeconds: 0.25}
+		return passedRun(row)
+	}
+
+	e := grid(Factor{"line", []string{"none", "equal", "slow"}})
+	e.Combinations[0].Runs = []Run{passedRun(measured("a", 50, nil))}
+	e.Combinations[1].Runs = []Run{run("ann", 30), run("bob", 10), run("bob", 20)}
+	e.Combinations[2].Runs = []Run{run("eve", 90)}
+
+	want := []string{"equal | a | bob in 2 of 3 | 20.0 (10.0-30.0) | 250", "slow | a | eve | 90.0 | 250"}
+	if got := cellsOf(e.Uplinks()); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

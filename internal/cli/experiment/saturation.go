@@ -1,7 +1,8 @@
 package experiment
 
-// If the rate of the load varies with real nodes, an experiment shows where the network saturates. Below that point, it commits
-// what is offered, and the latency stays flat. Above it, the committed rate stops growing, and the latency rises with the backlog.
+// If the rate of the load varies with real nodes or a bandwidth, an experiment shows where the network saturates. Below that point,
+// it commits what is offered, and the latency stays flat. Above it, the committed rate stops growing, and the latency
+// rises with the backlog.
 
 import (
 	"cmp"
@@ -39,10 +40,10 @@ type ramp struct {
 	rates        []int
 }
 
-// ramps returns the other factors, and a ramp for each combination of their values. There is none without real nodes.
+// ramps returns the other factors, and a ramp for each combination of their values. There is none if nothing limits the rate.
 func (e *Experiment) ramps() (others []Factor, all []ramp) {
 	position := slices.IndexFunc(e.Factors, func(f Factor) bool { return f.Name == RateFactor })
-	if position < 0 || !e.HasRealNodes {
+	if hasLimit := e.HasRealNodes || e.hasBandwidth(); position < 0 || !hasLimit {
 		return nil, nil
 	}
 	others = slices.Delete(slices.Clone(e.Factors), position, position+1)

@@ -45,7 +45,7 @@ type Failure struct{ Text, Replay, Logs string }
 
 // Tables returns those that have lines or notes.
 func (e *Experiment) Tables() []Table {
-	all := slices.Concat([]Table{e.Table()}, e.RegionTables(), []Table{e.Wins(), e.Baseline(), e.SustainedRates()})
+	all := slices.Concat([]Table{e.Table(), e.Uplinks()}, e.RegionTables(), []Table{e.Wins(), e.Baseline(), e.SustainedRates()})
 
 	return slices.DeleteFunc(all, func(t Table) bool { return len(t.Lines) == 0 && len(t.Notes) == 0 })
 }

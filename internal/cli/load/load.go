@@ -41,11 +41,12 @@ const (
 )
 
 type flags struct {
-	node     endpoint.Endpoint
-	rate     int
-	duration time.Duration
-	from     string
-	output   output.Format[report]
+	node      endpoint.Endpoint
+	rate      int
+	dataBytes int
+	duration  time.Duration
+	from      string
+	output    output.Format[report]
 
 	nodeStatus atomic.Pointer[message.Status] // the latest one during the load
 }
@@ -83,6 +84,9 @@ the command itself falls behind, it says so, and prints no latencies.`,
 			if f.rate < 1 || f.rate > maxRate {
 				return usage.Errorf("--rate %d is invalid: must be 1 to %d", f.rate, maxRate)
 			}
+			if f.dataBytes < 0 || f.dataBytes > types.MaxDataBytes {
+				return usage.Errorf("--data-bytes %d is invalid: must be 0 to %d", f.dataBytes, types.MaxDataBytes)
+			}
 			if f.duration <= 0 {
 				return usage.Errorf("--for %v is invalid: must be greater than 0, such as 1m", f.duration)
 			}
@@ -92,6 +96,7 @@ the command itself falls behind, it says so, and prints no latencies.`,
 	node.AddFlags(cmd)
 	set := cmd.Flags()
 	set.IntVar(&f.rate, "rate", 100, "transfers per second")
+	set.IntVar(&f.dataBytes, "data-bytes", 0, "size of the random data in each transfer, up to ledger.maxDataBytes of the network")
 	set.DurationVar(&f.duration, "for", 30*time.Second, "duration of the load")
 	set.StringVar(&f.from, "from", "", "name of the key that pays the accounts, such as dev0, instead of the faucet")
 	set.VarP(&f.output, "output", "o", "format of the result: json or yaml")
@@ -108,6 +113,10 @@ func (f *flags) run(cmd *cobra.Command) error {
 	}
 	defer c.Close()
 
+	if limit := int(c.Node.Params.MaxDataBytes); f.dataBytes > limit {
+		return fmt.Errorf("--data-bytes is %d, but ledger.maxDataBytes of this network is %d: "+
+			"send less, or raise that limit in a new chain or a fork", f.dataBytes, limit)
+	}
 	if err := checkNode(ctx, c.Client); err != nil {
 		return endpoint.FindControls(cmd, f.node, c.Node).WithRemedy(err, c.Node)
 	}
@@ -217,6 +226,7 @@ func (f *flags) load(ctx context.Context, options loadgen.Options, keys []types.
 	accounts := len(keys)
 	options.Keys = keys
 	options.Rate = f.rate
+	options.DataBytes = f.dataBytes
 	options.BatchSize = max(1, f.rate/1000)
 	options.InFlight = max(1, (f.rate*loadSeconds+accounts-1)/accounts) // of each account
 

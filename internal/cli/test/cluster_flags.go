@@ -34,9 +34,8 @@ func (f *ClusterFlags) AddFlags(cmd *cobra.Command) {
 
 	flags.Lookup("runs").Usage = "number of runs of each combination, each on a temporary network"
 	flags.Lookup("vary").Usage =
-		"NAME=VALUE,VALUE: run with each value of image, load.rate, steps.STEP.FIELD or another field of the network's spec; can be repeated"
-	flags.StringArrayVar(&f.settings.loads, "load", nil,
-		"FIELD=VALUE: replace a field of spec.load in each test, such as image=node:old; can be repeated")
+		"NAME=VALUE,VALUE: run with each value of image, load.rate, load.dataBytes, steps.STEP.FIELD " +
+			"or another field of the network's spec; can be repeated"
 	flags.IntVar(&f.parallel, "parallel", 1,
 		fmt.Sprintf("number of runs at the same time, up to %d; networks on the same hosts slow each other", maxParallel))
 }

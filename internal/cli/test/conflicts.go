@@ -93,6 +93,8 @@ func (f *laptopFlags) checkGeneratedTests(flags *pflag.FlagSet) error {
 	case !f.random && !f.conformance:
 	case flags.Changed("rate"):
 		return usage.Errorf("--rate cannot be combined with --random or --conformance, because they choose their own load")
+	case len(f.settings.loads) > 0:
+		return usage.Errorf("--load cannot be combined with --random or --conformance, because they choose their own load")
 	case len(f.settings.steps) > 0:
 		return usage.Errorf("--step cannot be combined with --random or --conformance, because they choose their own steps")
 	}

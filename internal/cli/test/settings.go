@@ -46,13 +46,15 @@ const maxLatency = 10 * time.Second
 
 func isValidLatency(latency time.Duration) bool { return latency >= 0 && latency <= maxLatency }
 
-// addFlags adds those of all drivers. --latency and --load belong to one each.
+// addFlags adds those of all drivers. --latency belongs to the simulator.
 func (s *settings) addFlags(flags *pflag.FlagSet) {
 	flags.StringArrayVar(&s.specs, "spec", nil,
 		"settings to merge into the spec of each network, in YAML or JSON; can be repeated")
 	flags.StringArrayVar(&s.steps, "step", nil,
 		"NAME.FIELD=VALUE: replace a field of the step with this name in each test, such as slow.delay.by=50ms; can be repeated")
 	flags.IntVar(&s.rate, "rate", 0, "transfers per second of the load, instead of spec.load.rate of each test")
+	flags.StringArrayVar(&s.loads, "load", nil,
+		"FIELD=VALUE: replace a field of spec.load in each test, such as dataBytes=1000; can be repeated")
 }
 
 // parse validates the values of the flags, and warns about doubtful spellings.
@@ -70,7 +72,7 @@ func (s *settings) parse(flags *pflag.FlagSet, errs io.Writer) (err error) {
 		return usage.Errorf("--step %.200q is invalid: write NAME.FIELD=VALUE, such as slow.delay.by=50ms", text)
 	}
 	if text, isFound := findMissingValue(s.loads); isFound {
-		return usage.Errorf("--load %.200q is invalid: write FIELD=VALUE, such as image=node:old", text)
+		return usage.Errorf("--load %.200q is invalid: write FIELD=VALUE, such as dataBytes=1000", text)
 	}
 
 	s.specEdits, err = local.ParseSpecEdits(s.specs, errs)
@@ -164,3 +166,5 @@ func editLoad(t *v1alpha1.PosTest, loads []string) error {
 }
 
 func setsRate(load string) bool { return strings.HasPrefix(load, "rate=") }
+
+func setsData(load string) bool { return strings.HasPrefix(load, "dataBytes=") }

@@ -78,7 +78,7 @@ func (r *recordReader) readBlocks(ctx context.Context, c *client.Client, begin t
 		return err
 	}
 	r.names.addValidators(validators)
-	r.own.load = transfers.NewRecognizer(status.Params.FaucetMax)
+	r.own.load = transfers.NewRecognizer(status.Params.FaucetMax, r.own.dataBytes)
 
 	if r.lifetime.start.Before(begin) { // with --ready-line
 		begin = r.lifetime.start

@@ -10,9 +10,10 @@ import (
 
 // testRecords recognizes the records that a test or the nodes have sent.
 type testRecords struct {
-	names   recordNames
-	hasLoad bool
-	load    *transfers.Recognizer
+	names     recordNames
+	hasLoad   bool
+	dataBytes int // of each transfer of the load
+	load      *transfers.Recognizer
 
 	probeTimes []types.Time // all records of a probe have the start time of its step
 
@@ -22,6 +23,9 @@ type testRecords struct {
 
 func newTestRecords(spec *v1alpha1.PosTestSpec, ran []v1alpha1.TestStepStatus, names recordNames) *testRecords {
 	t := &testRecords{names: names, hasLoad: spec.Load != nil, delegations: map[types.RecordType][]v1alpha1.TestDelegation{}}
+	if t.hasLoad {
+		t.dataBytes = int(spec.Load.DataBytes)
+	}
 
 	for _, step := range spec.Steps {
 		t.delegations[types.Delegate] = append(t.delegations[types.Delegate], step.Delegate...)

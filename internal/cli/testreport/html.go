@@ -61,7 +61,7 @@ func HTML(runs []*Run) ([]byte, error) {
 		"duration": formatDuration, "heights": describeHeights, "load": describeLoad, "withPool": withPool,
 		"join": strings.Join, "fitSpec": limit(maxSpecBytes), "fitText": limit(maxTextBytes),
 		"fitLine": limit(2 * maxLineBytes), "svg": inlineSVG, "failedRounds": describeFailedRounds, "measures": newMeasureTable,
-		"blocks": newBlockTable, "regions": newRegionChart, "markNames": markNames,
+		"blocks": newBlockTable, "uplinks": newUplinkTable, "regions": newRegionChart, "markNames": markNames,
 		"say": func(english any) string { return Label(fmt.Sprint(english), p.Language) },
 	}).Parse(pageTemplate)
 	if err != nil {

@@ -229,7 +229,7 @@ func summary(r *Run, withDetails bool) []string {
 
 func tables(r *Run, withDetails bool) []string {
 	s := &r.Test.Status
-	lines := slices.Concat(checkTable(s), blockLines(r.Test), newMeasureTable(r.Test).lines(), regionTables(r.Test))
+	lines := slices.Concat(checkTable(s), blockLines(r.Test), uplinkLines(r.Test), newMeasureTable(r.Test).lines(), regionTables(r.Test))
 	if withDetails {
 		lines = append(lines, nodeTable(s.Nodes)...)
 	}

@@ -264,7 +264,8 @@ func (d *driver) runLoad() {
 	}
 
 	if d.load == nil {
-		d.load = loadgen.StartTest(nodes, int(d.options.Test.Spec.Load.Rate))
+		load := d.options.Test.Spec.Load
+		d.load = loadgen.StartTest(nodes, int(load.Rate), int(load.DataBytes))
 	}
 	d.load.AddNodes(nodes)
 }

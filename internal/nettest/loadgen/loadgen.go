@@ -43,6 +43,8 @@ type Options struct {
 	Rate int
 	// BatchSize is the number of records in a request. 0 stands for 1.
 	BatchSize int
+	// DataBytes is the size of the random data in each record. The network must allow it.
+	DataBytes int
 	// Presigned is the number of records that each account signs before the load begins,
 	// which saves processor time later.
 	Presigned int
@@ -112,7 +114,7 @@ func Start(ctx context.Context, o Options) (*Generator, error) {
 	pipeline := transfers.NewPipeline(transfers.PipelineOptions{
 		Network: dialer.Network, Keys: o.Keys, Senders: len(o.Nodes), Nodes: len(nodes), Seed: rand.Uint64(),
 		Rate: o.Rate, InFlight: o.InFlight, TotalInFlight: o.TotalInFlight, BatchSize: o.BatchSize,
-		Receiver: o.Receiver, CommitTimeout: o.CommitTimeout,
+		DataBytes: o.DataBytes, Receiver: o.Receiver, CommitTimeout: o.CommitTimeout,
 	})
 	if err := openAccounts(ctx, first.Client, pipeline, o); err != nil {
 		return nil, err

@@ -73,7 +73,7 @@ func TestLatencyEndsAtTheFirstNode(t *testing.T) {
 	const roundTrip = 400 * time.Millisecond
 	nodes := startAliceAndBob(t)
 
-	load := loadgen.StartTest([]string{nodes[0].Addresses().API, nodes[1].Addresses().API}, 40)
+	load := loadgen.StartTest([]string{nodes[0].Addresses().API, nodes[1].Addresses().API}, 40, 0)
 	defer load.Close()
 	server := httptest.NewServer(load)
 	defer server.Close()
@@ -145,7 +145,7 @@ func TestRegionsTakeTurns(t *testing.T) {
 func turnsOfLoad(t *testing.T, addresses []string) []string {
 	t.Helper()
 
-	load := loadgen.StartTest(addresses, 100)
+	load := loadgen.StartTest(addresses, 100, 0)
 	defer load.Close()
 
 	turns := make([]string, len(addresses))

@@ -46,8 +46,8 @@ type Load struct {
 	err       error                // why
 }
 
-// StartTest starts a load of transfers per second. nodes are the addresses of client APIs.
-func StartTest(nodes []string, rate int) *Load {
+// StartTest starts a load of transfers per second, each with so much data. nodes are the addresses of client APIs.
+func StartTest(nodes []string, rate, dataBytes int) *Load {
 	ctx, cancel := context.WithCancel(context.Background())
 	l := &Load{cancel: cancel, err: errors.New("no node has responded yet")}
 	if rate < 1 || len(nodes) == 0 {
@@ -56,7 +56,7 @@ func StartTest(nodes []string, rate int) *Load {
 	}
 
 	l.nodes = slices.Clone(nodes)
-	l.wg.Go(func() { l.run(ctx, rate) })
+	l.wg.Go(func() { l.run(ctx, rate, dataBytes) })
 
 	return l
 }
@@ -85,7 +85,7 @@ func (l *Load) addresses() []string {
 	return l.nodes
 }
 
-func (l *Load) run(ctx context.Context, rate int) {
+func (l *Load) run(ctx context.Context, rate, dataBytes int) {
 	dialer := failover.New(client.Dial, types.Hash{})
 	dialer.Timeout = requestTimeout
 
@@ -95,7 +95,7 @@ func (l *Load) run(ctx context.Context, rate int) {
 	}
 	dialer.Network = status.NetworkID
 
-	o := transfers.Options{Rate: rate, Network: status.NetworkID, FaucetMax: status.Params.FaucetMax}
+	o := transfers.Options{Rate: rate, DataBytes: dataBytes, Network: status.NetworkID, FaucetMax: status.Params.FaucetMax}
 	o.Regions, o.Absent = locateNodes(ctx, dialer, l.addresses())
 	rand.Read(o.Seed[:]) // never returns an error
 

@@ -30,7 +30,7 @@ func TestLoad(t *testing.T) {
 	}
 	network.Nodes[0].Stop()
 
-	load := loadgen.StartTest(addresses, 20)
+	load := loadgen.StartTest(addresses, 20, 0)
 	defer load.Close()
 	server := httptest.NewServer(load)
 	defer server.Close()
@@ -72,7 +72,7 @@ func TestAddNodes(t *testing.T) {
 
 	nodes := inprocess.Start(t, topologytest.New(m), 0).Nodes
 	first := nodes[len(nodes)-1] // the others are a quorum
-	load := loadgen.StartTest([]string{first.Addresses().API}, 20)
+	load := loadgen.StartTest([]string{first.Addresses().API}, 20, 0)
 	defer load.Close()
 
 	awaitLoad := func(what string, stop bool, isReached func(*nettest.Load) bool) {
@@ -94,7 +94,7 @@ func TestAddNodes(t *testing.T) {
 }
 
 func TestInvalidRate(t *testing.T) {
-	load := loadgen.StartTest(nil, 0)
+	load := loadgen.StartTest(nil, 0, 0)
 	defer load.Close()
 
 	if _, err := load.Observe(false); err == nil || !strings.Contains(err.Error(), "at least 1") {

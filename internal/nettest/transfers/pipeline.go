@@ -22,6 +22,7 @@ type PipelineOptions struct {
 	Seed           uint64 // determines the due times
 
 	Rate, BatchSize         int
+	DataBytes               int
 	InFlight, TotalInFlight int
 	Receiver                func(n int) types.Account
 	CommitTimeout           time.Duration
@@ -52,9 +53,10 @@ type lane struct {
 // NewPipeline returns a pipeline. Call Open for each account, and then Start.
 func NewPipeline(o PipelineOptions) *Pipeline {
 	p := &Pipeline{
-		tracker: tracker{network: o.Network, ring: indexes(o.Nodes), commitTimeout: o.CommitTimeout},
+		tracker: tracker{network: o.Network, ring: indexes(o.Nodes), commitTimeout: o.CommitTimeout, dataBytes: o.DataBytes},
 		options: o, payers: make([]payer, len(o.Keys)), lanes: make([]lane, o.Senders),
 	}
+	p.options.BatchSize = p.batchLimit(o.BatchSize)
 	p.assign(o.Keys, o.Senders)
 
 	for i, s := range p.senders {

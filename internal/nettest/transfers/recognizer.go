@@ -8,12 +8,13 @@ import "github.com/posnet/posnet/node/types"
 // exactly that amount, and transfers of one token between two such accounts.
 type Recognizer struct {
 	mintAmount uint64
+	dataBytes  int
 	funded     map[types.Account]bool
 }
 
-// NewRecognizer returns a Recognizer for a network whose faucet has a limit.
-func NewRecognizer(faucetMax uint64) *Recognizer {
-	return &Recognizer{mintAmount: min(tokens, faucetMax), funded: map[types.Account]bool{}}
+// NewRecognizer returns a Recognizer for a network whose faucet has a limit, and for a load with so much data in each transfer.
+func NewRecognizer(faucetMax uint64, dataBytes int) *Recognizer {
+	return &Recognizer{mintAmount: min(tokens, faucetMax), dataBytes: dataBytes, funded: map[types.Account]bool{}}
 }
 
 // Observe reports whether a load has sent a record. It needs all records since the start of the load, in their order.
@@ -23,6 +24,6 @@ func (c *Recognizer) Observe(r *types.Record) bool {
 		return true
 	}
 
-	isOneToken := r.Type == types.Transfer && r.Amount == 1 && len(r.Data) == 0
+	isOneToken := r.Type == types.Transfer && r.Amount == 1 && len(r.Data) == c.dataBytes
 	return isOneToken && c.funded[r.Sender] && c.funded[r.Receiver]
 }

@@ -8,13 +8,13 @@ import (
 )
 
 func TestRecognizerKnowsAllRecordsOfALoad(t *testing.T) {
-	for _, faucetMax := range []uint64{3, 1 << 30} {
-		c := newUnfundedChain(Options{Rate: 10, Nodes: 2, FaucetMax: faucetMax})
+	for faucetMax, dataBytes := range map[uint64]int{3: 0, 1 << 30: 7} {
+		c := newUnfundedChain(Options{Rate: 10, Nodes: 2, DataBytes: dataBytes, FaucetMax: faucetMax})
 		c.run(tick, always(Accepted))
 		c.OnBlock(1, c.pool, c.now)
 		c.run(time.Second, always(Accepted))
 
-		recognizer := NewRecognizer(faucetMax)
+		recognizer := NewRecognizer(faucetMax, dataBytes)
 		known := 0
 		for _, r := range c.pool {
 			if recognizer.Observe(r) {
@@ -36,7 +36,7 @@ func TestRecognizerIgnoresOtherRecords(t *testing.T) {
 		return &types.Record{Type: types.Transfer, Sender: from, Receiver: to, Amount: amount}
 	}
 
-	recognizer := NewRecognizer(faucetMax)
+	recognizer := NewRecognizer(faucetMax, 0)
 	recognizer.Observe(transfer(types.Genesis, first, faucetMax))
 	recognizer.Observe(transfer(types.Genesis, second, faucetMax))
 

@@ -122,6 +122,14 @@ func (k *FakeKubelet) startLoad(ctx context.Context, p *corev1.Pod, r *process) 
 	if err != nil {
 		return err
 	}
+
+	var dataBytes int
+	if slices.Contains(p.Spec.Containers[0].Command, "--data-bytes") {
+		if dataBytes, err = strconv.Atoi(flagValue(p, "--data-bytes")); err != nil {
+			return err
+		}
+	}
+
 	var nodes []string
 	for _, argument := range p.Spec.Containers[0].Command {
 		pod, _, isHost := strings.Cut(argument, ".")
@@ -135,7 +143,7 @@ func (k *FakeKubelet) startLoad(ctx context.Context, p *corev1.Pod, r *process) 
 		}
 		nodes = append(nodes, target.addresses.API)
 	}
-	r.load = loadgen.StartTest(nodes, rate)
+	r.load = loadgen.StartTest(nodes, rate, dataBytes)
 	r.server = httptest.NewServer(r.load)
 	r.addresses.API = r.server.Listener.Addr().String()
 	return nil
