@@ -83,6 +83,7 @@ type shell struct {
 	t            *testing.T
 	program, dir string
 	isRunning    bool // a network may run
+	mayFail      bool // the page shows the exit code 1 of a failed test
 }
 
 // execute runs a command of a page, and returns its output.
@@ -139,7 +140,9 @@ func (s *shell) run(args ...string) string {
 	cmd.Stdout = stdout
 	cmd.Stderr = &out
 
-	if err := cmd.Run(); err != nil {
+	err := cmd.Run()
+	isShownFailure := s.mayFail && cmd.ProcessState.ExitCode() == 1
+	if err != nil && !isShownFailure {
 		s.t.Fatalf("posnet %s: %v\n%s", strings.Join(args, " "), err, out.String())
 	}
 

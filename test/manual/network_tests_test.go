@@ -57,6 +57,11 @@ func TestRegions(t *testing.T) {
 	runExperiments(t, docsDir+"regions.md")
 }
 
+func TestBandwidth(t *testing.T) {
+	t.Parallel()
+	runExperiments(t, docsDir+"bandwidth.md")
+}
+
 // runExperiments runs the commands of a page. A seed determines each number, so the tables must be exact.
 func runExperiments(t *testing.T, path string) {
 	t.Helper()
@@ -77,6 +82,7 @@ func runExperiments(t *testing.T, path string) {
 			continue // processes take minutes, and their numbers vary
 		}
 
+		s.mayFail = strings.Contains(c.Shown, "\nFailed: ")
 		output := s.execute(c.Line)
 		for line := range strings.Lines(c.Shown) {
 			if line != "…\n" && !strings.Contains(output, line) {
