@@ -120,7 +120,7 @@ func TestReadsDoNotWaitForTheDisk(t *testing.T) {
 	})
 	within(t, "the verification of a vote", func() {
 		vote := types.Vote{Validator: n.key(), Height: 3, Kind: types.Prevote}
-		if err := n.receive(n.key(), p2p.KindVote, vote.Encode()); err == nil || !strings.Contains(err.Error(), "signature") {
+		if err := n.receive(n.key(), p2p.KindVote, &p2p.Payload{Bytes: vote.Encode()}); err == nil || !strings.Contains(err.Error(), "signature") {
 			t.Errorf("a vote without a signature: %v", err)
 		}
 	})
