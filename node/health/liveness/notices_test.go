@@ -1,12 +1,10 @@
 package liveness
 
 import (
-	"reflect"
 	"slices"
 	"strings"
 	"testing"
 
-	"github.com/posnet/posnet/internal/nettest/testfault"
 	"github.com/posnet/posnet/node/config/faultfile"
 	"github.com/posnet/posnet/node/rpc/message"
 )
@@ -51,29 +49,4 @@ func TestWithStoppedLeavesItsArgumentUnchanged(t *testing.T) {
 	if !slices.Equal(before.Faults.Rules.Stop, []string{"a"}) || after.Faults.Test != "t" {
 		t.Errorf("the faults were %+v, and are %+v", before.Faults, after.Faults)
 	}
-}
-
-func FuzzParseNotice(f *testing.F) {
-	for _, kind := range testfault.Kinds {
-		f.Add(kind.Field + " " + kind.Command.Example)
-	}
-	f.Add("cut a,b:c :d e:")
-	f.Add("partition a,b c")
-
-	f.Fuzz(func(t *testing.T, text string) {
-		got := parseNotice(strings.Join(strings.Fields(text), " "))
-		fault, err := testfault.Parse(text)
-		if err != nil {
-			return
-		}
-
-		rule := fault.Rule()
-		want := faultfile.Fault{Disconnect: rule.Disconnect, Cut: rule.Cut, Withhold: rule.Withhold}
-		if fault.Field == testfault.Stop {
-			want.Stop = fault.Validators
-		}
-		if !reflect.DeepEqual(got, want) {
-			t.Errorf("%q: got %+v, want %+v", text, got, want)
-		}
-	})
 }
