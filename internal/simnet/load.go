@@ -81,6 +81,9 @@ func (n *network) reportNode(i int, isUp bool) {
 	case isUp:
 		n.load.OnNodeRegion(i, n.planned.Regions.Nodes[n.names[i]])
 		n.load.OnNodeHeight(i, n.Head(i), n.now())
+		if !n.planned.Bandwidths.IsEmpty() {
+			n.load.OnBandwidths()
+		}
 	default:
 		n.load.OnNodeDown(i)
 	}

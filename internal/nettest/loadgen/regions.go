@@ -28,6 +28,8 @@ func regionOf(s message.Status) string {
 	return s.Regions.Own
 }
 
+func hasBandwidths(s message.Status) bool { return s.Bandwidth != nil && s.Bandwidth.Hash != "" }
+
 // locateNodes returns the regions of the nodes that respond, and the other nodes. In a cluster, those include the nodes that a
 // later step adds.
 func locateNodes(ctx context.Context, dialer *nodeDialer, addresses []string) (regions map[int]string, absent []int) {
@@ -55,16 +57,17 @@ func locateNodes(ctx context.Context, dialer *nodeDialer, addresses []string) (r
 	return regions, absent
 }
 
-// awaitRegions returns true as soon as the network has regions, or false when ctx ends. Until then, it polls a single node.
-func awaitRegions(ctx context.Context, d *driver) bool {
+// awaitLinkSettings returns true as soon as the network has regions or bandwidths, or false when ctx ends. Until then, it polls
+// a single node.
+func awaitLinkSettings(ctx context.Context, d *driver) bool {
 	for {
 		if n, err := d.Dialer.DialBest(ctx, d.nodes(), client.Options{}, failover.Preference{}); err == nil {
-			hasRegion := false
-			pollRegion(ctx, n, func(region string) bool {
-				hasRegion = region != ""
-				return !hasRegion
+			hasSettings := false
+			pollStatus(ctx, n, func(s message.Status) bool {
+				hasSettings = regionOf(s) != "" || hasBandwidths(s)
+				return !hasSettings
 			})
-			if hasRegion {
+			if hasSettings {
 				return true
 			}
 		}
@@ -75,11 +78,11 @@ func awaitRegions(ctx context.Context, d *driver) bool {
 	}
 }
 
-// pollRegion yields the region of a node until ctx ends or the node does not respond. It closes the connection.
-func pollRegion(ctx context.Context, n *failover.Node[*client.Client], yield func(region string) bool) {
+// pollStatus yields the status of a node until ctx ends or the node does not respond. It closes the connection.
+func pollStatus(ctx context.Context, n *failover.Node[*client.Client], yield func(message.Status) bool) {
 	defer n.Client.Close()
 
-	for status := n.Status; yield(regionOf(status)) && pause.For(ctx, regionInterval); {
+	for status := n.Status; yield(status) && pause.For(ctx, regionInterval); {
 		limited, cancel := context.WithTimeout(ctx, requestTimeout)
 		next, err := n.Client.Status(limited)
 		cancel()
@@ -110,8 +113,11 @@ func (l *Load) watchNode(ctx context.Context, node int, address string) {
 		}
 
 		l.wg.Go(func() { l.followHeights(ctx, node, n.Client) })
-		pollRegion(ctx, n, func(region string) bool {
-			l.report(func() { l.generator.OnNodeRegion(node, region) })
+		pollStatus(ctx, n, func(s message.Status) bool {
+			l.report(func() { l.generator.OnNodeRegion(node, regionOf(s)) })
+			if hasBandwidths(s) {
+				l.report(l.generator.OnBandwidths)
+			}
 			return true
 		})
 	}

@@ -109,7 +109,7 @@ func (l *Load) run(ctx context.Context, rate, dataBytes int) {
 	l.driver.Start()
 	l.mu.Unlock()
 
-	if awaitRegions(ctx, l.driver) {
+	if awaitLinkSettings(ctx, l.driver) {
 		l.watchNodes(ctx)
 	}
 	l.driver.Close()

@@ -2,6 +2,9 @@ package transfers
 
 // A sender stays at its node until that fails. So a region can be without a sender: its nodes are new or have moved there,
 // or they have recovered from a fault. Such a region gets a sender from one that has several, or a new one.
+//
+// With bandwidths, it matters which node sends the records to its peers: a load that avoids a slow node would hide that node.
+// So each sender then returns to its own node as soon as that follows the chain again.
 
 import (
 	"cmp"
@@ -15,7 +18,7 @@ const placementInterval = time.Second
 
 // placeSenders gives a sender to each region that has none, if one of its nodes follows the chain.
 func (g *Generator) placeSenders(now time.Time) {
-	if len(g.regionLatency) == 0 || now.Sub(g.lastPlacement) < placementInterval {
+	if nodesMatter := len(g.regionLatency) > 0 || g.hasBandwidths; !nodesMatter || now.Sub(g.lastPlacement) < placementInterval {
 		return
 	}
 
@@ -23,12 +26,36 @@ func (g *Generator) placeSenders(now time.Time) {
 	g.lastPlacement = now
 	g.placementHeight = g.height
 
+	if g.hasBandwidths {
+		g.returnSenders(requiredHeight, now)
+	}
+
 	for _, node := range g.ring {
 		n := *g.regionalNode(node)
 		if n.region != "" && n.height >= requiredHeight && g.sendersIn(n.region) == 0 {
 			g.placeSender(node, now)
 		}
 	}
+}
+
+// OnBandwidths records that a node of the network has a bandwidth. The driver must then report the heights of all nodes,
+// and when one is down.
+func (g *Generator) OnBandwidths() { g.hasBandwidths = true }
+
+func (g *Generator) returnSenders(requiredHeight uint64, now time.Time) {
+	for _, s := range g.senders {
+		height := g.regionalNode(s.home).height // 0 if the node is down
+		followsChain := height > 0 && height >= requiredHeight
+
+		if s.node != s.home && followsChain && !s.hasBacklog() {
+			s.moveTo(s.home, now)
+		}
+	}
+}
+
+// hasBacklog reports whether transfers still wait that the sender has brought from another node.
+func (s *sender) hasBacklog() bool {
+	return len(s.pending) > 0 && s.pending[0].firstSent.Before(s.nodeSince)
 }
 
 func (g *Generator) sendersIn(region string) (count int) {
@@ -50,7 +77,8 @@ func (g *Generator) placeSender(node int, now time.Time) {
 		}
 		hasSpare = true
 
-		if hasBacklog := len(s.pending) > 0 && s.pending[0].firstSent.Before(s.nodeSince); !hasBacklog {
+		if !s.hasBacklog() {
+			s.home = node
 			s.moveTo(node, now)
 			return
 		}
@@ -63,7 +91,7 @@ func (g *Generator) placeSender(node int, now time.Time) {
 
 // addSender spreads the accounts over one more sender. All senders repeat their transfers, some of which are new to them.
 func (g *Generator) addSender(node int, now time.Time) {
-	g.senders = append(g.senders, &sender{index: len(g.senders), node: node})
+	g.senders = append(g.senders, &sender{index: len(g.senders), home: node, node: node})
 	g.pacers = append(g.pacers, pacer{})
 
 	for _, s := range g.senders {
