@@ -84,6 +84,10 @@ func (w faultWatch) findUnapplied() string {
 		case current.isEditDue(s, w.Network) || w.Network.Generation < s.Generation:
 			return "the edit of the network was not applied"
 		}
+
+		if old := w.findOldBandwidth(); old != "" && s.StartTime == nil {
+			return old
+		}
 	}
 
 	if left := without(current.Wipe, slices.Concat(s.Wiped, spared(w.status))); len(left) > 0 {

@@ -23,3 +23,19 @@ func (o *Observation) findIgnoredLinks() string {
 	}
 	return ""
 }
+
+// plannedBandwidths returns the bits per second of each validator that has a limit.
+func (o *Observation) plannedBandwidths() map[string]uint64 {
+	return topology.LinksOf(&o.Network.Spec).Bandwidths.BitsPerSecond
+}
+
+// findOldBandwidth returns which node has yet to apply an edit of its bandwidth. Until then, a step would measure the old one.
+func (o *Observation) findOldBandwidth() string {
+	limits := o.plannedBandwidths()
+	for _, name := range topology.ValidatorNames(&o.Network.Spec) {
+		if s := o.Nodes[name].Status; s != nil && nodestatus.BitsPerSecond(*s) != limits[name] {
+			return name + " does not apply its new bandwidth"
+		}
+	}
+	return ""
+}

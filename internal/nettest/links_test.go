@@ -2,6 +2,7 @@ package nettest_test
 
 import (
 	"testing"
+	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -76,4 +77,34 @@ func TestTestDoesNotBeginWhileANodeIgnoresTheBandwidths(t *testing.T) {
 
 	p.poll(pollInterval)
 	p.want("Error: .*: carol;")
+}
+
+func TestStepWaitsUntilTheNodesApplyItsBandwidth(t *testing.T) {
+	p := newPollFixture(t, "steps: [{name: a, for: 1s}, {name: b, apply: {validators: [{name: carol, bandwidth: 2Mbit}]}}]")
+	var applied *message.Uplink
+	p.change = func(_ *network, o *nettest.Observation) {
+		for _, node := range o.Nodes {
+			node.Status.Regions, node.Status.Bandwidth = &message.Regions{}, &message.Bandwidth{}
+		}
+		o.Nodes["carol"].Status.Bandwidth.Uplink = applied
+	}
+	p.begin("a")
+
+	for i := range p.Spec.Validators {
+		if p.Spec.Validators[i].Name == "carol" {
+			p.Spec.Validators[i].Bandwidth = "2Mbit"
+		}
+	}
+	for range 8 {
+		p.poll(time.Second)
+	}
+	if p.test.Status.Steps[1].StartTime != nil {
+		t.Fatal("the step has begun with the old bandwidth")
+	}
+
+	applied = &message.Uplink{BitsPerSecond: 2e6}
+	p.poll(pollInterval)
+	if p.test.Status.Steps[1].StartTime == nil {
+		t.Error("the step has not begun with the new bandwidth")
+	}
 }
