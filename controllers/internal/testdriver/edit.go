@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -144,7 +143,7 @@ func (r *Runner) applyEdit(
 	ctx context.Context, t *Test, edit *unstructured.Unstructured, dryRun ...string,
 ) (*unstructured.Unstructured, error) {
 	manager := editManagerPrefix + string(t.UID)
-	if containsNull(edit.Object["spec"]) {
+	if manifest.ContainsNull(edit.Object["spec"]) {
 		return r.patchEdit(ctx, edit, &client.PatchOptions{FieldManager: manager, DryRun: dryRun})
 	}
 
@@ -171,16 +170,6 @@ func (r *Runner) patchEdit(
 	}
 
 	return u, r.Client.Patch(ctx, u, client.MergeFromWithOptions(live, client.MergeFromWithOptimisticLock{}), options)
-}
-
-func containsNull(value any) bool {
-	switch value := value.(type) {
-	case map[string]any:
-		return containsNull(slices.Collect(maps.Values(value)))
-	case []any:
-		return slices.ContainsFunc(value, containsNull)
-	}
-	return value == nil
 }
 
 // restoreManagers returns the edited fields to their previous managers, and removes the managers of all tests.

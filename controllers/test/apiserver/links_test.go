@@ -73,3 +73,20 @@ func TestStepsChangeAndRemoveBandwidths(t *testing.T) {
 	}
 	r.assertPodsUnchanged("alpha", before)
 }
+
+func TestPluginKeepsTheNullOfAStep(t *testing.T) {
+	t.Parallel()
+	r := newTestEnv(t)
+	r.apply("alpha", "  validators: [{name: alice, stake: 5, bandwidth: 1Gbit}, {name: bob, stake: 5}]\n"+activeBuilder)
+	r.awaitReady("alpha")
+
+	const test = `{apiVersion: posnet.dev/v1alpha1, kind: PosTest, metadata: {name: free},
+  spec: {network: alpha, steps: [{name: a, apply: {validators: [{name: alice, bandwidth: null}]}, until: "blocks >= 1"}]}}`
+	s := r.newShell()
+	s.run("echo '" + test + "' >test.yaml")
+	s.run("kubectl posnet test -f test.yaml --namespace " + r.namespace)
+
+	if v := r.awaitReady("alpha").Status.ValidatorStatuses; v[0].Bandwidth != "" {
+		t.Errorf("the statuses are %+v", v)
+	}
+}

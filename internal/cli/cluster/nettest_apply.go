@@ -14,6 +14,7 @@ import (
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/test"
+	"github.com/posnet/posnet/internal/manifest"
 	"github.com/posnet/posnet/internal/manifest/document"
 	"github.com/posnet/posnet/internal/nettest"
 )
@@ -72,9 +73,10 @@ func groupObjects(objects []map[string]any, oneByOne bool) ([]batch, error) {
 			delete(object, "status")
 		}
 
-		// Client-side apply copies an object into an annotation, which is too small for snapshots.
+		// Client-side apply copies an object into an annotation, which is too small for snapshots. It also drops each null.
 		flags := []string{"--filename=-"}
-		if (document.Object{Fields: object}).String("data", v1alpha1.SnapshotDataKey) != "" {
+		isSnapshot := document.Object{Fields: object}.String("data", v1alpha1.SnapshotDataKey) != ""
+		if isSnapshot || removesField(object) {
 			flags = append(flags, "--server-side")
 		}
 		if oneByOne && object["kind"] == v1alpha1.TestKind {
@@ -99,6 +101,17 @@ func groupObjects(objects []map[string]any, oneByOne bool) ([]batch, error) {
 		last.objects = append(last.objects, object)
 	}
 	return append(batches, tests...), nil
+}
+
+// removesField reports whether an object is a test with a step that sets a field of the network to null.
+func removesField(object map[string]any) bool {
+	steps, _, _ := unstructured.NestedFieldNoCopy(object, "spec", "steps")
+	list, _ := steps.([]any)
+
+	return object["kind"] == v1alpha1.TestKind && slices.ContainsFunc(list, func(step any) bool {
+		fields, _ := step.(map[string]any)
+		return fields["apply"] != nil && manifest.ContainsNull(fields["apply"])
+	})
 }
 
 // flagsToRepeat returns the flags of a command that applies the same batches again.
