@@ -38,6 +38,7 @@ type ramp struct {
 	others       Levels // of the other factors
 	combinations []*Combination
 	rates        []int
+	hasRealNodes bool
 }
 
 // ramps returns the other factors, and a ramp for each combination of their values. There is none if nothing limits the rate.
@@ -59,7 +60,7 @@ func (e *Experiment) ramps() (others []Factor, all []ramp) {
 	slices.SortStableFunc(byRate, func(a, b *Combination) int { return cmp.Compare(rateOf(a), rateOf(b)) })
 
 	for _, levels := range Combine(others) {
-		r := ramp{others: levels}
+		r := ramp{others: levels, hasRealNodes: e.HasRealNodes}
 		for _, c := range byRate {
 			if slices.Equal(slices.Delete(slices.Clone(c.Levels), position, position+1), levels) {
 				r.combinations = append(r.combinations, c)
@@ -124,6 +125,11 @@ func judgeRate(r Row, rate int) rateOutcome {
 
 // highestSustained returns a text such as "200, but not 400" or "at least 400". All lower rates are sustained, too.
 func (r ramp) highestSustained(step int) string {
+	hasUplink := func(c *Combination) bool { return slices.ContainsFunc(c.rowsOf(step), Row.hasUplink) }
+	if hasLimit := r.hasRealNodes || slices.ContainsFunc(r.combinations, hasUplink); !hasLimit {
+		return noValue
+	}
+
 	highest := noValue
 	for i, c := range r.combinations {
 		rows := slices.DeleteFunc(c.rowsOf(step), func(row Row) bool { return !row.hasRate() })
