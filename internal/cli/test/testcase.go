@@ -3,9 +3,11 @@ package test
 import (
 	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/cli/testcommand"
+	"github.com/posnet/posnet/internal/cli/usage"
 	"github.com/posnet/posnet/internal/manifest"
 	"github.com/posnet/posnet/node/genesis"
 )
@@ -56,6 +58,11 @@ func loadCases(from source, s settings, d driver) ([]testCase, error) {
 		if err := c.command.CheckRepeat(c.test, &c.network.Spec); err != nil {
 			return nil, err
 		}
+	}
+
+	hasLoad := func(c testCase) bool { return c.test.Spec.Load != nil }
+	if slices.ContainsFunc(s.loads, setsData) && !slices.ContainsFunc(cases, hasLoad) {
+		return nil, usage.Errorf("dataBytes would have no effect, because no test has a load: add --rate")
 	}
 	return cases, nil
 }
