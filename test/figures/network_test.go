@@ -53,6 +53,8 @@ type study struct {
 
 	rate   int // of the load, which the test has only if this is positive
 	length time.Duration
+	apply  object   // of the step, if any
+	before []object // earlier steps
 
 	measures object
 	sample   string // if it is set, this network of config/samples replaces the one above
@@ -132,7 +134,12 @@ func (s study) manifest(t *testing.T) string {
 		network["ledger"] = object{"maxDataBytes": s.maxDataBytes}
 	}
 
-	test := object{"network": "study", "steps": []object{{"name": "measure", "for": s.length.String()}}}
+	measure := object{"name": "measure", "for": s.length.String()}
+	if s.apply != nil {
+		measure["apply"] = s.apply
+	}
+
+	test := object{"network": "study", "steps": slices.Concat(s.before, []object{measure})}
 	if s.rate > 0 {
 		test["load"] = object{"rate": s.rate}
 	}

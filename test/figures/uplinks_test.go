@@ -9,8 +9,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/posnet/posnet/internal/cli/usage"
 )
 
 const bitsPerSecond = 1e6
@@ -75,6 +73,12 @@ func TestEachStepNamesItsBusiestUplink(t *testing.T) {
 			t.Errorf("%s is not in:\n%s", want, text)
 		}
 	}
+
+	// Nothing limits a simulated network without a bandwidth.
+	mixed := s.text(t, "--vary=load.rate=4,8", "--vary=validators.bob.bandwidth=null,1Mbit", "--spec=validators: [{name: ann, bandwidth: null}]")
+	if strings.Count(mixed, "at least")+strings.Count(mixed, "longer step") != 1 {
+		t.Errorf("want one sustained rate in:\n%s", mixed)
+	}
 	if !strings.Contains(sweep, "SUSTAINED") {
 		t.Errorf("no sustained rate is in:\n%s", sweep)
 	}
@@ -83,6 +87,7 @@ func TestEachStepNamesItsBusiestUplink(t *testing.T) {
 func TestEditsOfABandwidthChangeTheShare(t *testing.T) {
 	s := narrowStudy(1, 3)
 	s.rate, s.length = 12, 3*time.Second
+	s.apply = object{"validators": []object{{"name": "ann", "bandwidth": "2Mbit"}}}
 	const edits = "--vary=steps.measure.apply.validators.ann.bandwidth=1Mbit,4Mbit,null"
 
 	results := s.results(t, "--load=dataBytes=4000", edits)
@@ -94,14 +99,31 @@ func TestEditsOfABandwidthChangeTheShare(t *testing.T) {
 	}
 }
 
+// Without the return of its sender, a neighbor of the stopped node would send twice its share.
+func TestLoadReturnsToANodeWithABandwidth(t *testing.T) {
+	s := narrowStudy(1, 4)
+	s.rate = 12
+	s.before = []object{{"name": "outage", "stop": []string{"ann-1"}, "for": "1s"}, {"name": "recover", "for": "8s"}}
+
+	want := 100 * float64(s.rate) / highestRate(4, 4000)
+	r := s.results(t, "--load=dataBytes=4000", "--seeds=1")[0]
+	r.check(t, "busiestUplink.usedPercent", r.BusiestUplink.UsedPercent, 0.9*want, 1.2*want)
+}
+
 func TestTooMuchDataIsRefused(t *testing.T) {
 	s := narrowStudy(1, 1)
 	s.rate, s.maxDataBytes, s.length = 1, 100, time.Second
 	s.text(t, "--load=dataBytes=100")
 
 	for _, flag := range []string{"--load=dataBytes=101", "--vary=load.dataBytes=0,101", "--vary=load.dataBytes=0,-1"} {
-		if _, err := s.simulate(t, flag); usage.ExitCode(err) != usage.ExitUsage {
-			t.Errorf("%s: got %v, want a refusal", flag, err)
+		if out, err := s.simulate(t, flag); err == nil || strings.Contains(out, "measure") {
+			t.Errorf("%s: got %v, want a refusal before the first run:\n%s", flag, err, out)
 		}
+	}
+}
+
+func TestDataWithoutALoadIsRefused(t *testing.T) {
+	if _, err := narrowStudy(1, 1).simulate(t, "--load=dataBytes=100"); err == nil {
+		t.Error("the flag was ignored")
 	}
 }
