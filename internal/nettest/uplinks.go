@@ -41,11 +41,11 @@ func (m uplinkMeter) measure() {
 	for _, name := range topology.ValidatorNames(&m.Network.Spec) {
 		c := m.status.Network.Counters[name]
 		switch report := m.Nodes[name].Status; {
-		case report == nil && limits[name] > 0: // its next response continues the counters, or begins new ones
-		case report != nil && report.Bandwidth != nil && report.Bandwidth.Uplink != nil:
-			c.Uplink = addUplinkReport(c.Uplink, report.Bandwidth.Uplink, period)
-		case !hasStarted: // an earlier step can have removed its bandwidth
+		case limits[name] == 0:
 			c.Uplink = v1alpha1.TestUplinkCounters{}
+		case report == nil: // its next response continues the counters, or begins new ones
+		case report.Bandwidth != nil && report.Bandwidth.Uplink != nil:
+			c.Uplink = addUplinkReport(c.Uplink, report.Bandwidth.Uplink, period)
 		}
 
 		if !hasStarted {

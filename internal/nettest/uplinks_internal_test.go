@@ -29,6 +29,10 @@ func measureLines(t *testing.T, polls []lines) string {
 
 	f := viewOf("")
 	f.span().StartTime = nil
+	for i := range f.Network.Spec.Validators {
+		f.Network.Spec.Validators[i].Bandwidth = "1Mbit"
+	}
+
 	for i, poll := range polls {
 		f.Time = viewTime(time.Duration(i) * 10 * time.Second).Time
 		f.Nodes = map[string]Node{"alice": {Status: &message.Status{}}, "bob": {Status: &message.Status{Bandwidth: &message.Bandwidth{}}}}
@@ -86,7 +90,6 @@ func TestBusiestUplink(t *testing.T) {
 		}, "bob 30% 2s"},
 		"a missed poll":          {[]lines{{"bob": old(1, nil)}, {"bob": nil}, {"bob": old(6, nil)}}, "bob 25% 0s"},
 		"a bandwidth is added":   {[]lines{{}, {"bob": {since: 4, busy: 5}}}, "bob 50% 0s"},
-		"it is removed":          {[]lines{{"bob": old(1, nil)}, {"bob": old(5, nil)}, {}}, "bob 20% 0s"},
 		"no earlier response":    {[]lines{{"bob": nil}, {"bob": old(50, waits{-5: 3})}, {"bob": old(52, waits{-5: 3})}}, "bob 10% 0s"},
 		"late polls":             {[]lines{{"bob": old(0, nil)}, {"bob": old(10, nil)}, {"bob": old(20.3, nil)}}, "bob 100% 0s"},
 		"a counter that leaps":   {[]lines{{"bob": old(0, nil)}, {"bob": old(1e300, waits{1: -3})}}, "bob 100% 0s"},

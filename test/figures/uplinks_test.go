@@ -94,7 +94,7 @@ func TestEditsOfABandwidthChangeTheShare(t *testing.T) {
 	quarter := results[0].BusiestUplink.UsedPercent / 4
 	results[1].check(t, "busiestUplink.usedPercent", results[1].BusiestUplink.UsedPercent, 0.85*quarter, 1.15*quarter)
 
-	if u := results[2].BusiestUplink; u != nil && u.UsedPercent > 1 {
+	if u := results[2].BusiestUplink; u != nil {
 		t.Errorf("without a bandwidth, the step has %+v", u)
 	}
 }
