@@ -127,3 +127,14 @@ func TestDataWithoutALoadIsRefused(t *testing.T) {
 		t.Error("the flag was ignored")
 	}
 }
+
+func TestShortStepSustainsNoRateAboveTheFormula(t *testing.T) {
+	s := narrowStudy(1, 3)
+	s.rate, s.length = 1, 4*time.Second
+
+	low, high := int(0.5*highestRate(3, 4000)), int(1.1*highestRate(3, 4000))
+	out, _ := s.simulate(t, "--load=dataBytes=4000", fmt.Sprintf("--vary=load.rate=%d,%d", low, high)) // the full line can fail
+	if !strings.Contains(out, "SUSTAINED") || strings.Contains(out, fmt.Sprint("at least ", high)) {
+		t.Errorf("%d per second are above the formula's rate:\n%s", high, out)
+	}
+}

@@ -112,6 +112,8 @@ func judgeRate(r Row, rate int) rateOutcome {
 	}
 
 	switch {
+	case r.hasFullUplink():
+		return rateMissed
 	case isSustained:
 		return rateSustained
 	case r.generatorFellBehind():
@@ -174,6 +176,9 @@ func (e *Experiment) SustainedRates() Table {
 
 	const format = "A rate is sustained if each run commits %d %% of it and of all lower rates. A step with %d blocks may lack one more."
 	t.Legend = []string{fmt.Sprintf(format, sustainedPercent, minCreditedBlocks)}
+	if e.hasBandwidth() {
+		t.Legend = append(t.Legend, fmt.Sprintf("No rate is sustained that uses %d %% of an uplink.", fullUplinkPercent))
+	}
 	return t
 }
 

@@ -36,6 +36,13 @@ func ofUplink(value func(*Uplink) float64) func(*Combination, Row) (sample, bool
 
 func (r Row) hasUplink() bool { return r.BusiestUplink != nil }
 
+// fullUplinkPercent is the use at which the queue of a line grows. A short step ends before its rate shows that.
+const fullUplinkPercent = 99
+
+func (r Row) hasFullUplink() bool {
+	return r.hasUplink() && r.BusiestUplink.UsedPercent >= fullUplinkPercent
+}
+
 // hasBandwidth reports whether a node had one in some run.
 func (e *Experiment) hasBandwidth() bool {
 	hasUplink := func(run Run) bool { return slices.ContainsFunc(run.Rows, Row.hasUplink) }
