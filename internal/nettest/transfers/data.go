@@ -1,11 +1,10 @@
 package transfers
 
 import (
+	"crypto/sha3"
 	"encoding/binary"
-	"math/rand/v2"
 
 	"github.com/posnet/posnet/node/rpc/message"
-	"github.com/posnet/posnet/node/types"
 )
 
 // maxRequestData limits the data of a request's transfers together. As hex, it fills half of what a node accepts.
@@ -28,9 +27,5 @@ func (k *tracker) nextData(a *account) []byte {
 	}
 
 	key := a.key.Public()
-	source := rand.NewChaCha8(types.SumHash(key[:], binary.BigEndian.AppendUint64(nil, a.nonce)))
-
-	data := make([]byte, k.dataBytes)
-	_, _ = source.Read(data) // never returns an error
-	return data
+	return sha3.SumSHAKE128(binary.BigEndian.AppendUint64(key[:], a.nonce), k.dataBytes)
 }
