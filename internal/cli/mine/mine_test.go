@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/posnet/posnet/internal/control/mining"
+	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
 )
 
 // recordingSelector notes the advance that the command asks for.
