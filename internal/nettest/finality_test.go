@@ -97,9 +97,9 @@ func TestBlockTimeIncludesOnlyAnUnusualLastPause(t *testing.T) {
 	p.addBlock(3*time.Second, finalIn(0))
 
 	// The step then lasts 4, 5 and 12 s.
-	for _, c := range []struct{ wait, want time.Duration }{{4, 2}, {1, 2}, {7, 4}} {
-		p.poll(c.wait * time.Second)
-		if got := p.values["blockTime"]; got != c.want*time.Second {
+	for _, c := range []struct{ wait, want int }{{4, 2}, {1, 2}, {7, 4}} {
+		p.poll(time.Duration(c.wait) * time.Second)
+		if got := p.values["blockTime"]; got != time.Duration(c.want)*time.Second {
 			t.Errorf("after %v, the block time is %v, want %d s", p.step().Duration, got, c.want)
 		}
 	}
@@ -110,8 +110,8 @@ func TestAlwaysSeesTheBlockTimeBeforeABlock(t *testing.T) {
 	p := newPollFixture(t, `steps: [{name: a, for: 1m, always: "blockTime < duration('4s')"}]`)
 	p.begin("a")
 
-	for _, at := range []time.Duration{1, 2, 15} {
-		p.addBlock(at*time.Second, finalIn(0))
+	for _, at := range []time.Duration{time.Second, 2 * time.Second, 15 * time.Second} {
+		p.addBlock(at, finalIn(0))
 	}
 	p.poll(16 * time.Second)
 

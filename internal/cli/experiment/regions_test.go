@@ -24,8 +24,8 @@ func regionalRun(latencies ...v1alpha1.TestRegionLatency) Run {
 
 // The runs have no overall latency, and the regions differ from each other in each of them. Neither decides.
 func TestChartShowsADifferenceWithinOneRegion(t *testing.T) {
-	seconds := func(n time.Duration) metav1.Duration { return metav1.Duration{Duration: n * time.Second} }
-	withTailInJapan := func(p99 time.Duration) []Run {
+	seconds := func(n int) metav1.Duration { return metav1.Duration{Duration: time.Duration(n) * time.Second} }
+	withTailInJapan := func(p99 int) []Run {
 		return []Run{regionalRun(
 			v1alpha1.TestRegionLatency{Region: "europe", P50: seconds(1), P99: seconds(2)},
 			v1alpha1.TestRegionLatency{Region: "japan", P50: seconds(3), P99: seconds(p99)},

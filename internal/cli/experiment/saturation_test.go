@@ -53,7 +53,7 @@ func TestHighestSustainedRate(t *testing.T) {
 		charts := chartsOf(e.SaturationPanels())
 		hasNoNumber := func(c Chart) bool { return bytes.Contains(c.SVG, []byte("NaN")) }
 		if len(charts) != 2*len(tt.want) || slices.ContainsFunc(charts, hasNoNumber) {
-			t.Errorf("%s: got the charts %s", name, charts)
+			t.Errorf("%s: got the charts %v", name, charts)
 		}
 	}
 }

@@ -11,7 +11,7 @@ import (
 )
 
 func TestBlockTableClaimsOnlyWhatWasMeasured(t *testing.T) {
-	seconds := func(n time.Duration) metav1.Duration { return metav1.Duration{Duration: n * time.Second} }
+	seconds := func(n int) metav1.Duration { return metav1.Duration{Duration: time.Duration(n) * time.Second} }
 
 	test := &v1alpha1.PosTest{Spec: v1alpha1.PosTestSpec{Steps: make([]v1alpha1.TestStep, 4)}}
 	test.Status.Steps = []v1alpha1.TestStepStatus{
