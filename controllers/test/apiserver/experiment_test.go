@@ -159,7 +159,11 @@ func TestExperiment(t *testing.T) {
 	t.Log("the rows are like those of a laptop")
 	want := results(t, laptop.run("posnet "+r.command(flags+ofLaptop)))
 	shape := func(row map[string]any) string {
-		return fmt.Sprint(row["test"], row["settings"], row["run"], row["step"], row["verdict"], row["stake"], slices.Sorted(maps.Keys(row)))
+		var figures []string
+		if row["step"] == "measure" { // those of the final check depend on how many blocks it happens to see
+			figures = slices.Sorted(maps.Keys(row))
+		}
+		return fmt.Sprint(row["test"], row["settings"], row["run"], row["step"], row["verdict"], row["stake"], figures)
 	}
 	if !slices.EqualFunc(rows, want, func(a, b map[string]any) bool { return shape(a) == shape(b) }) || len(rows) != 4 {
 		t.Errorf("the rows are\n%v\nand on a laptop\n%v", rows, want)
