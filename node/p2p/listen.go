@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"sync/atomic"
 	"time"
 
 	"github.com/gorilla/websocket"
@@ -122,6 +123,9 @@ type conn struct {
 	// handshakeBytes counts the bytes read during the handshake, at most maxHandshakeBytes.
 	handshakeBytes int
 
+	written  atomic.Int64 // bytes, including those of a write in progress
+	arriving atomic.Int64 // bytes that were read since the last complete message
+
 	pending *quota.Share // while the handshake is not complete; nil if this node dialed
 }
 
@@ -145,7 +149,15 @@ func (c *conn) readWithin(p []byte, timeout time.Duration) (int, error) {
 	if err := c.Conn.SetReadDeadline(time.Now().Add(timeout)); err != nil {
 		return 0, err
 	}
-	return c.Conn.Read(p)
+
+	n, err := c.Conn.Read(p)
+	c.arriving.Add(int64(n))
+	return n, err
+}
+
+func (c *conn) Write(p []byte) (int, error) {
+	c.written.Add(int64(len(p)))
+	return c.Conn.Write(p)
 }
 
 var errHandshakeTooLarge = fmt.Errorf("not a posnet p2p port: handshake larger than %d bytes", maxHandshakeBytes)

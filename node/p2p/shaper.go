@@ -24,6 +24,8 @@ type shaper struct {
 	mu     sync.Mutex
 	uplink *uplink.Uplink[shapedMessage] // nil without a limit
 	timer  *time.Timer                   // for the end of the next packet; nil before the first one
+
+	progressAt time.Duration // when reportProgress has last looked
 }
 
 type shapedMessage struct {
@@ -121,7 +123,38 @@ func (s *shaper) onTimer() {
 
 	if s.uplink != nil {
 		s.advance()
+		s.reportProgress()
 	}
+}
+
+// reportProgress lets peers see the messages that have partly left. The caller holds s.mu.
+func (s *shaper) reportProgress() {
+	if s.now()-s.progressAt < progressInterval {
+		return
+	}
+	s.progressAt = s.now()
+
+	for flow := range s.uplink.BusyFlows() {
+		if m, bytes, ok := flow.Leaving(); ok {
+			m.link.progress.Store(uint32(bytes))
+			m.link.queue.signal()
+		}
+	}
+}
+
+// backlog returns the bytes that wait here for a link.
+func (s *shaper) backlog(l *link) int64 {
+	if !s.isLimited.Load() {
+		return 0
+	}
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	if s.uplink != nil {
+		s.advance() // a late timer is no slow line
+	}
+	return int64(l.flow.PayloadBytes())
 }
 
 // drop discards the messages that wait for a link, so that they no longer occupy the line.
