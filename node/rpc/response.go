@@ -98,6 +98,8 @@ func toAPIError(err error) *message.Error {
 		return response
 	case errdefs.KindOf(err) == errdefs.Pruned:
 		return message.Errorf(status, "%v", err).WithReason(message.ReasonPruned)
+	case errors.Is(err, errdefs.ErrLineFull):
+		return message.Errorf(status, "%v", err).WithReason(message.ReasonLineFull)
 	case status != 0:
 		return message.Errorf(status, "%v", err)
 	case errors.As(err, new(*types.RecordError)):

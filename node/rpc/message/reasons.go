@@ -29,6 +29,8 @@ const (
 	ReasonPruned ErrorReason = "Pruned"
 	// ReasonBackfilling (429) means that the node is still fetching the requested blocks or draws from its peers.
 	ReasonBackfilling ErrorReason = "Backfilling"
+	// ReasonLineFull (429) means that the node has more records to send to its peers than its line carries.
+	ReasonLineFull ErrorReason = "LineFull"
 	// ReasonMissingArgument (500) means that the request lacks a required argument.
 	ReasonMissingArgument ErrorReason = "MissingArgument"
 )

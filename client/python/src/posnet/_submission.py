@@ -192,7 +192,7 @@ class Submission:
         try:
             self._node.merge(pending["record"], pending.get("reverts", 0))
         except PosnetError as error:
-            if isinstance(error, RejectedError) or error.reason == "TooManyRequests":
+            if isinstance(error, RejectedError) or error.reason in ("TooManyRequests", "LineFull"):
                 self._pending = {}
             if error.reason == "NonceConflict":
                 raise NotYetError(error.reason, str(error)) from None
