@@ -134,6 +134,8 @@ func mergeResult(err error) transfers.Result {
 		return transfers.Accepted
 	case errors.Is(err, errdefs.ErrStopping):
 		return transfers.Unreachable
+	case errors.Is(err, errdefs.ErrLineFull):
+		return transfers.LineFull
 	case kind == errdefs.ResourceExhausted || kind == errdefs.Unavailable:
 		return transfers.Overloaded
 	}

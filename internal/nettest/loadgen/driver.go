@@ -212,6 +212,8 @@ func (d *driver) finish(r *transfers.Request, err error) {
 	result := transfers.Invalid
 	if rejection, ok := errors.AsType[*client.Error](err); !ok {
 		result = transfers.Unreachable
+	} else if rejection.Reason == message.ReasonLineFull {
+		result = transfers.LineFull
 	} else if rejection.IsTemporary() {
 		result = transfers.Overloaded
 	}

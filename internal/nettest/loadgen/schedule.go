@@ -20,7 +20,7 @@ type schedule struct {
 func (s *schedule) Finish(r *transfers.Request, result transfers.Result, err error, now time.Time) {
 	s.Pipeline.Finish(r, result, now)
 
-	if result == transfers.Overloaded {
+	if result.IsRefusal() {
 		s.stats.Rejected += len(r.Encoded)
 	}
 	if rejection, ok := errors.AsType[*client.Error](err); ok && result == transfers.Invalid {
@@ -30,7 +30,7 @@ func (s *schedule) Finish(r *transfers.Request, result transfers.Result, err err
 
 func (s *schedule) OnBlock(height uint64, records []*types.Record, now time.Time) {
 	committed := 0
-	s.Pipeline.OnBlock(height, records, func(due, lastSent time.Time) {
+	s.Pipeline.OnBlock(height, records, now, func(due, lastSent time.Time) {
 		committed++
 		s.stats.addRecord(due, lastSent, now)
 	})

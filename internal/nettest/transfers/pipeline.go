@@ -122,7 +122,7 @@ func (p *Pipeline) Next(sender int, now time.Time) (*Request, time.Time) {
 	}
 
 	batch := p.takeRetries(s, p.options.BatchSize, now)
-	for ; len(batch) < p.options.BatchSize && p.maySendNew(sender); l.ready = l.ready[1:] {
+	for limit := p.requestLimit(s, p.options.BatchSize, now); len(batch) < limit && p.maySendNew(sender); l.ready = l.ready[1:] {
 		payer := &p.payers[l.ready[0].index]
 		p.add(payer.signed[0], cmp.Or(due, now), now)
 		batch = append(batch, payer.signed[0])
@@ -155,7 +155,7 @@ func (p *Pipeline) Finish(r *Request, result Result, now time.Time) {
 	switch s := p.senders[r.Sender]; {
 	case result == Accepted:
 		return
-	case result != Overloaded:
+	case !result.IsRefusal():
 		s.resumeAt = now.Add(reconnectDelay)
 		p.lanes[r.Sender].requests-- // the rate counts what nodes receive
 	case p.options.Rate == 0:
@@ -167,8 +167,8 @@ func (p *Pipeline) Finish(r *Request, result Result, now time.Time) {
 
 // OnBlock accounts for the records of a block, and calls onCommit for each transfer. It must be called once for each
 // block, in their order.
-func (p *Pipeline) OnBlock(height uint64, records []*types.Record, onCommit func(due, lastSent time.Time)) {
-	p.commit(height, records, func(t *transfer) {
+func (p *Pipeline) OnBlock(height uint64, records []*types.Record, now time.Time, onCommit func(due, lastSent time.Time)) {
+	p.commit(height, records, now, func(t *transfer) {
 		l := &p.lanes[t.account.sender.index]
 		l.ready = append(l.ready, t.account)
 		onCommit(t.due, t.lastSent)

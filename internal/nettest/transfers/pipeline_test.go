@@ -111,7 +111,7 @@ func TestAccountsTakeTurnsWithinTheTotal(t *testing.T) {
 		for _, r := range block {
 			payers[r.Sender] = true
 		}
-		p.OnBlock(height+1, block, ignoreCommit)
+		p.OnBlock(height+1, block, time.Time{}, ignoreCommit)
 	}
 
 	if _, inFlight, err := p.Progress(); len(payers) != accounts || inFlight != 0 || err != nil {
@@ -138,7 +138,7 @@ func TestCommitMakesRoomForTheNextTransfer(t *testing.T) {
 		t.Errorf("with 3 in flight, got %+v, and a call after %v", r, wake.Sub(pipelineStart))
 	}
 
-	p.OnBlock(1, first[:1], ignoreCommit)
+	p.OnBlock(1, first[:1], time.Time{}, ignoreCommit)
 	wantNonces(t, sendAll(t, p, 0, at(0)), 3)
 	if sent, inFlight, err := p.Progress(); sent != 4 || inFlight != 3 || err != nil {
 		t.Errorf("%d were sent and %d are in flight, want 4 and 3: %v", sent, inFlight, err)
@@ -201,7 +201,7 @@ func TestCommitReportsWhenATransferWasDueAndLastSent(t *testing.T) {
 		send(t, p, 0, at(3*time.Second))
 
 		var got []time.Time
-		p.OnBlock(1, records, func(due, lastSent time.Time) { got = append(got, due, lastSent) })
+		p.OnBlock(1, records, time.Time{}, func(due, lastSent time.Time) { got = append(got, due, lastSent) })
 		if want := []time.Time{wantDue, at(3 * time.Second)}; !slices.Equal(got, want) {
 			t.Errorf("rate %d: got %v, want %v", rate, got, want)
 		}
@@ -257,7 +257,7 @@ func TestStopEndsOnlyNewTransfers(t *testing.T) {
 func TestPendingCountsFromTheFirstRequest(t *testing.T) {
 	p := openPipeline(2, PipelineOptions{Senders: 2, BatchSize: 2, InFlight: 2})
 	_, records := send(t, p, 0, at(0))
-	p.OnBlock(1, records[:1], ignoreCommit)
+	p.OnBlock(1, records[:1], time.Time{}, ignoreCommit)
 
 	r, _ := send(t, p, 1, at(time.Second))
 	p.Finish(r, Overloaded, at(time.Second))

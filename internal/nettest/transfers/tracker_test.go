@@ -33,7 +33,7 @@ func TestCommitTimeoutRunsForTheOldestPendingTransfer(t *testing.T) {
 	send(t, p, 0, at(10*time.Second))
 	send(t, p, 0, at(20*time.Second))
 	p.Stop()
-	p.OnBlock(1, first, ignoreCommit)
+	p.OnBlock(1, first, time.Time{}, ignoreCommit)
 
 	wantNonces(t, sendAll(t, p, 0, at(69*time.Second)))
 	wantNonces(t, sendAll(t, p, 0, at(70*time.Second)), 1, 2)
@@ -52,7 +52,7 @@ func TestRejectedTransfersReturnToTheirNodeOldestFirst(t *testing.T) {
 		p.Finish(requests[i], Overloaded, at(0))
 	}
 	p.Finish(requests[1], Accepted, at(0))
-	p.OnBlock(1, decodeRecords(t, requests[0])[:1], ignoreCommit)
+	p.OnBlock(1, decodeRecords(t, requests[0])[:1], time.Time{}, ignoreCommit)
 
 	r, records := send(t, p, 0, at(time.Second))
 	if r.Node != 0 || r.Session != requests[0].Session {
@@ -85,7 +85,7 @@ func TestRecordsOfOtherClientsAreIgnored(t *testing.T) {
 	_, records := send(t, p, 0, at(0))
 
 	mint := &types.Record{Type: types.Transfer, Sender: types.Genesis, Receiver: records[0].Sender, Amount: 1}
-	p.OnBlock(1, []*types.Record{mint, records[0]}, ignoreCommit)
+	p.OnBlock(1, []*types.Record{mint, records[0]}, time.Time{}, ignoreCommit)
 
 	if _, inFlight, err := p.Progress(); inFlight != 0 || err != nil {
 		t.Errorf("%d are in flight, error %v", inFlight, err)
@@ -96,7 +96,7 @@ func TestFirstViolationIsReported(t *testing.T) {
 	p := openPipeline(1, PipelineOptions{BatchSize: 2, InFlight: 2})
 	_, records := send(t, p, 0, at(0))
 
-	p.OnBlock(7, []*types.Record{records[1], records[0]}, ignoreCommit)
+	p.OnBlock(7, []*types.Record{records[1], records[0]}, time.Time{}, ignoreCommit)
 	p.Fail(errors.New("a later violation"))
 
 	want := "block 7 has the transfer with nonce 1 of account " + records[1].Sender.String()
