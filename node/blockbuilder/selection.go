@@ -12,6 +12,9 @@ import (
 type Limits struct {
 	Records int // 0 to types.MaxBlockRecords
 	Bytes   int // size of the encoded records, 0 to types.MaxBlockBytes
+
+	// Held transfers count as not valid yet. Other records are never held, because later ones could be dropped without them.
+	Held map[types.Hash]bool
 }
 
 // Dropped is a record that cannot be in any block.
@@ -46,7 +49,12 @@ func SelectRecords(exec *ledger.BlockExecution, records iter.Seq[types.VerifiedR
 		if len(selection.Selected) >= limits.Records || selection.Bytes+size > limits.Bytes {
 			break
 		}
-		r, err := rec.Record(), exec.Apply(rec)
+
+		r, err := rec.Record(), ledger.ErrNotYetValid
+		if isHeld := r.Type == types.Transfer && limits.Held[r.ID()]; !isHeld {
+			err = exec.Apply(rec)
+		}
+
 		var rejected *types.FieldError
 		switch {
 		case err == nil:

@@ -107,6 +107,10 @@ func (e *Engine) sendMessage(to types.PublicKey, message any) {
 	}
 
 	if p, ok := message.(*types.Proposal); ok {
+		if !to.IsZero() && e.line.MayCarryProposal(to) { // if not, the peer's next status asks again
+			return
+		}
+
 		if records := e.duties.SystemRecordsOf(p); len(records) > 0 {
 			// The proposal of a faulty validator may list several large records.
 			if payload := types.EncodeRecords(records); len(payload) <= p2p.KindSystemRecords.MaxBytes() {

@@ -15,6 +15,7 @@ import (
 	"github.com/posnet/posnet/node/chain"
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/p2p"
+	"github.com/posnet/posnet/node/p2p/congestion"
 	"github.com/posnet/posnet/node/p2p/peers"
 	"github.com/posnet/posnet/node/pool"
 	"github.com/posnet/posnet/node/pool/admission"
@@ -36,6 +37,7 @@ type Node struct {
 	Admission *admission.Controller
 	Signer    *signer.Signer
 	Peers     *peers.Tracker
+	Line      *congestion.Line
 	Clock     clock.Clock
 	Logger    *slog.Logger
 
@@ -73,6 +75,7 @@ func newNode(t *testing.T) *Node {
 	n.Clock = serialClock{mainLoop: &n.mainLoop}
 	n.Logger = slog.New(slog.NewTextHandler(&n.log, nil))
 	n.Peers = peers.NewTracker(n.Clock)
+	n.Line = congestion.New(p2p.NoTraffic, n.Clock, time.Second)
 
 	var err error
 	n.Chain, err = chain.Open(g, n.Data.Store)
@@ -87,6 +90,7 @@ func newNode(t *testing.T) *Node {
 	}
 	n.Admission = admission.New(admission.Config{
 		Self: Key("alice"), Chain: n.Chain, Pool: n.Pool, Verifier: n.Verifier, Peers: n.Peers, Clock: n.Clock, Logger: n.Logger,
+		Line:            n.Line,
 		CheckLag:        func() error { return nil },
 		Gossip:          func(records []byte) { n.Broadcast(p2p.KindRecords, records) },
 		OnVerified:      func() {},

@@ -12,6 +12,7 @@ import (
 	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
 	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/p2p"
+	"github.com/posnet/posnet/node/p2p/congestion"
 	"github.com/posnet/posnet/node/p2p/peers"
 	"github.com/posnet/posnet/node/types"
 )
@@ -47,7 +48,7 @@ func run(t *testing.T, count int, height uint64, test func(f *fixture)) {
 		verifier := types.RecordVerifier{Network: source.Genesis.Network(), Authority: source.Genesis.Authority}
 		f.Client = NewClient(Config{
 			Network: source.Genesis.Network(), Chain: f, Links: f, Peers: peers.NewTracker(clock.System{}), Clock: clock.System{},
-			Verify: verifier.Verify, Enqueue: f.enqueue,
+			Line: congestion.New(p2p.NoTraffic, clock.System{}, time.Second), Verify: verifier.Verify, Enqueue: f.enqueue,
 		})
 		for i := 1; i <= count; i++ {
 			f.Peers.Connect(peer(i))

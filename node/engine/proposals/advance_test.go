@@ -22,7 +22,7 @@ func TestProposerMayLearnOfAnAdvanceFirst(t *testing.T) {
 			var reason error
 			b := New(Config{
 				Chain: n.Chain, Pool: n.Pool, Verifier: n.Verifier, Admission: n.Admission, System: duties.None(duties.Config{}),
-				Peers: n.Peers, Links: n, Clock: n.Clock, Offset: offset, Logger: n.Logger, Step: n.Step, Enqueue: n.Enqueue,
+				Peers: n.Peers, Links: n, Line: n.Line, Clock: n.Clock, Offset: offset, Logger: n.Logger, Step: n.Step, Enqueue: n.Enqueue,
 				OnRejected: func(_ *types.Proposal, err error) { reason = err },
 			})
 			n.Must(os.WriteFile(filepath.Join(dir, clockfile.Name), []byte(`{"ahead": "`+ahead+`"}`), 0o600))

@@ -13,6 +13,7 @@ import (
 	"github.com/posnet/posnet/node/consensus"
 	"github.com/posnet/posnet/node/engine/duties"
 	"github.com/posnet/posnet/node/p2p"
+	"github.com/posnet/posnet/node/p2p/congestion"
 	"github.com/posnet/posnet/node/p2p/peers"
 	"github.com/posnet/posnet/node/pool"
 	"github.com/posnet/posnet/node/pool/admission"
@@ -38,6 +39,7 @@ type Config struct {
 	System    duties.SystemRecords
 	Peers     *peers.Tracker
 	Links     p2p.Sender
+	Line      *congestion.Line
 	Clock     clock.Clock
 	Offset    *clockfile.Offset // of the chain's time; may be nil
 	Logger    *slog.Logger
@@ -65,7 +67,7 @@ type Blocks struct {
 func New(c Config) *Blocks {
 	b := &Blocks{Config: c}
 	b.Client = recordfetch.NewClient(recordfetch.Config{
-		Links: c.Links, Peers: c.Peers, Clock: c.Clock, MaxDataBytes: c.MaxDataBytes,
+		Links: c.Links, Line: c.Line, Peers: c.Peers, Clock: c.Clock, MaxDataBytes: c.MaxDataBytes,
 		Verify: c.Verifier.Verify, IsVerifying: c.Admission.IsVerifying, Enqueue: c.Enqueue, Retry: b.retry,
 	})
 	b.Server = recordfetch.Server{Pool: c.Pool, Links: c.Links, Enqueue: c.Enqueue, BlockRecords: b.blockRecords}

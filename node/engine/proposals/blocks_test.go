@@ -17,7 +17,7 @@ func TestDecidedBlockWaitsForItsRecords(t *testing.T) {
 		var decided *types.Certificate
 		b := New(Config{
 			Chain: n.Chain, Pool: n.Pool, Verifier: n.Verifier, Admission: n.Admission, System: duties.None(duties.Config{}),
-			Peers: n.Peers, Links: n, Clock: n.Clock, Logger: n.Logger, Step: n.Step, Enqueue: n.Enqueue,
+			Peers: n.Peers, Links: n, Line: n.Line, Clock: n.Clock, Logger: n.Logger, Step: n.Step, Enqueue: n.Enqueue,
 			OnRejected: func(*types.Proposal, error) {},
 			Decide: func(c *types.Certificate) []consensus.Event {
 				decided = c
@@ -53,7 +53,7 @@ func TestBlockWithoutItsRecordsIsNotCalledInvalid(t *testing.T) {
 		var reason error
 		b := New(Config{
 			Chain: n.Chain, Pool: n.Pool, Verifier: n.Verifier, Admission: n.Admission, System: duties.None(duties.Config{}),
-			Peers: n.Peers, Links: n, Clock: n.Clock, Logger: n.Logger, Step: n.Step, Enqueue: n.Enqueue,
+			Peers: n.Peers, Links: n, Line: n.Line, Clock: n.Clock, Logger: n.Logger, Step: n.Step, Enqueue: n.Enqueue,
 			OnRejected: func(_ *types.Proposal, err error) { reason = err },
 		})
 

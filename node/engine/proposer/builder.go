@@ -18,6 +18,7 @@ import (
 	"github.com/posnet/posnet/node/genesis"
 	"github.com/posnet/posnet/node/ledger"
 	"github.com/posnet/posnet/node/lottery"
+	"github.com/posnet/posnet/node/p2p/congestion"
 	"github.com/posnet/posnet/node/pool"
 	"github.com/posnet/posnet/node/pool/admission"
 	"github.com/posnet/posnet/node/types"
@@ -41,6 +42,7 @@ type Config struct {
 	Pool      *pool.Pool
 	Admission *admission.Controller
 	Guests    *guests.Manager
+	Line      *congestion.Line
 	Clock     clock.Clock
 	Offset    *clockfile.Offset // of the chain's time; may be nil
 	Logger    *slog.Logger
@@ -135,7 +137,15 @@ func (b *Builder) draftBlock(winner types.PublicKey, at types.Time, output lotte
 		limits.Bytes = max(0, limits.Bytes-types.MaxRecordBytes)
 	}
 
-	selected := b.selectRecords(execution, limits)
+	lineLimits, isLimited := b.limitsOfLine(limits)
+	selected := b.selectRecords(execution, lineLimits)
+	if isLimited && !b.Rule.holdsFor(selected) { // a slow line must not make the block smaller than the rule asks for
+		if execution, records, err = b.beginBlock(winner, at); err != nil {
+			return nil, err
+		}
+		selected = b.selectRecords(execution, limits)
+	}
+
 	censored := len(selected) > 0 && b.Censor != nil && b.Censor(height)
 	if censored {
 		selected = nil
@@ -176,6 +186,16 @@ func (b *Builder) blockLimits() blockbuilder.Limits {
 	limits := b.Limits
 	limits.Bytes = max(limits.Bytes, b.Params.MaxRecordBytes())
 	return b.System.LeaveRoom(limits)
+}
+
+// limitsOfLine lowers the limits to what a slow line can propose in time, and reports whether the line is slow.
+func (b *Builder) limitsOfLine(limits blockbuilder.Limits) (blockbuilder.Limits, bool) {
+	records, isLimited := b.Line.BlockRecords()
+	if isLimited {
+		limits.Records = min(limits.Records, records)
+		limits.Held = b.Line.Unsent()
+	}
+	return limits, isLimited
 }
 
 // selectRecords applies records of the pool to a block, and drops those that no block can include.

@@ -30,7 +30,7 @@ func newBuilder(n *parttest.Node, when string) *Builder {
 		Alarm:           &Alarm{Clock: n.Clock, Enqueue: n.Enqueue},
 
 		Demand: duties.None(duties.Config{Chain: n.Chain, Pool: n.Pool}), System: duties.None(duties.Config{}),
-		Chain: n.Chain, Pool: n.Pool, Admission: n.Admission, Clock: n.Clock, Logger: n.Logger,
+		Chain: n.Chain, Pool: n.Pool, Admission: n.Admission, Line: n.Line, Clock: n.Clock, Logger: n.Logger,
 		Guests: guests.NewManager(guests.Config{Host: n.Self, Chain: n.Chain, Pool: n.Pool, Clock: n.Clock}),
 		Step:   n.Step, Fail: n.Must,
 	}}

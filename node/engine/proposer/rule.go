@@ -76,6 +76,22 @@ func (r *Rule) holdsForEmptyPool() bool {
 	return false
 }
 
+// holdsFor reports whether the rule asks for a block with only these records of the pool.
+func (r *Rule) holdsFor(records []types.VerifiedRecord) bool {
+	if len(records) == 0 {
+		return r.holdsForEmptyPool()
+	}
+
+	in := r.inputs()
+	in.Size, in.Bytes = len(records), 0
+	for _, one := range records {
+		in.Bytes += len(one.Record().Raw())
+	}
+
+	holds, err := r.When.Eval(in)
+	return holds && err == nil
+}
+
 // holdsByHeader evaluates the rule with idle counted from the time in the head's header, if that is earlier.
 // Its result must never start a height: see the overview in timing.go.
 func (r *Rule) holdsByHeader(in blockbuilder.Inputs) bool {

@@ -12,6 +12,8 @@ import (
 	"github.com/posnet/posnet/internal/testkits/chaintest"
 	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/genesis"
+	"github.com/posnet/posnet/node/p2p"
+	"github.com/posnet/posnet/node/p2p/congestion"
 	"github.com/posnet/posnet/node/p2p/peers"
 	"github.com/posnet/posnet/node/pool"
 	"github.com/posnet/posnet/node/types"
@@ -46,6 +48,7 @@ func newFixture(t *testing.T) *fixture {
 	f.Controller = New(Config{
 		Chain: c, Pool: p, Peers: peers.NewTracker(clock.System{}), Clock: clock.System{}, Logger: slog.New(slog.DiscardHandler),
 		Verifier:        &Verifier{Pool: p, Verifier: types.RecordVerifier{Network: g.Network(), Authority: g.Authority}},
+		Line:            congestion.New(p2p.NoTraffic, clock.System{}, time.Second),
 		CheckLag:        func() error { return f.lag },
 		Gossip:          func(records []byte) { f.gossip = append(f.gossip, records) },
 		OnVerified:      func() {},

@@ -146,15 +146,25 @@ func nextLimit(limit, records int, latency, allowed time.Duration) int {
 // checkLoad returns an error if too many records wait for more from clients.
 func (l *LoadLimiter) checkLoad(waiting int) error {
 	l.mu.Lock()
-	defer l.mu.Unlock()
-	if !l.deciding || waiting <= l.limit {
+	hasRoom := !l.deciding || waiting <= l.limit
+	l.mu.Unlock()
+
+	if hasRoom {
 		return nil
 	}
+	return l.refuse(errOverloaded)
+}
+
+// refuse records that a client is rejected, and returns the error for it. A stalled network takes precedence over the reason.
+func (l *LoadLimiter) refuse(reason error) error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
 	l.lastRejection = l.clock.Now()
-	if l.lastRejection.Sub(l.decidingSince) > StallTimeout {
+	if l.deciding && l.lastRejection.Sub(l.decidingSince) > StallTimeout {
 		return errStalled
 	}
-	return errOverloaded
+	return reason
 }
 
 func (l *LoadLimiter) recentlyRejected() bool {

@@ -21,8 +21,9 @@ const (
 // outbox combines the gossip of a busy node. Each message costs every peer some system calls and a batch of
 // signatures, however few records it has. It is safe for concurrent use.
 type outbox struct {
-	clock clock.Clock
-	send  func(records []byte)
+	clock  clock.Clock
+	send   func(records []byte)
+	onSent func([]*types.Record)
 
 	mu      sync.Mutex
 	prompt  *rate.Limiter
@@ -32,8 +33,8 @@ type outbox struct {
 	timer   clock.Timer // nil without records
 }
 
-func newOutbox(c clock.Clock, send func(records []byte)) *outbox {
-	return &outbox{clock: c, send: send, prompt: rate.NewLimiter(promptGossipRate, promptGossipBurst)}
+func newOutbox(c clock.Clock, send func(records []byte), onSent func([]*types.Record)) *outbox {
+	return &outbox{clock: c, send: send, onSent: onSent, prompt: rate.NewLimiter(promptGossipRate, promptGossipBurst)}
 }
 
 // add sends records to the peers, at once or within maxGossipDelay.
@@ -85,5 +86,6 @@ func (o *outbox) sendAll() {
 	}
 
 	gossip(o.records, o.send)
+	o.onSent(o.records)
 	o.records = nil
 }

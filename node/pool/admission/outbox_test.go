@@ -69,7 +69,7 @@ func checkOutbox(t *rapid.T) {
 				t.Errorf("record %d is sent in place %d after %v", r.Amount, place, waited)
 			}
 		}
-	})
+	}, func([]*types.Record) {})
 	expectWaiting := func(most uint64) {
 		synctest.Wait()
 		if waiting := added - sent.Load(); waiting > most {

@@ -11,6 +11,7 @@ import (
 	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
 	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/p2p"
+	"github.com/posnet/posnet/node/p2p/congestion"
 	"github.com/posnet/posnet/node/p2p/peers"
 	"github.com/posnet/posnet/node/pool"
 	"github.com/posnet/posnet/node/types"
@@ -75,6 +76,7 @@ func newFixture() *fixture {
 	}
 	f.Client = NewClient(Config{
 		Links: &f.sent, Peers: tracker, Clock: clock.System{}, Verify: types.RecordVerifier{Network: network}.Verify,
+		Line:        congestion.New(p2p.NoTraffic, clock.System{}, time.Second),
 		IsVerifying: func(id types.Hash) bool { return f.verifying[id] },
 		Enqueue:     func(call func()) { call() },
 		Retry:       func(*types.Proposal) { f.retried++ },

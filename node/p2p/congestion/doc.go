@@ -1,0 +1,34 @@
+// Package congestion keeps a full line from stopping the chain. It knows no bandwidth, and only watches the links.
+//
+// A node assumes that a late message is lost, and requests or sends it again. On a full line, that makes all messages
+// later, until no round ends in time. So a node that finds its line slow takes on less, and waits for what is on its way.
+//
+// # Finding the speed
+//
+// A link lags if bytes have waited for half a second although it kept sending. What it has sent meanwhile is its pace.
+// The line has a speed once validators with more than a third of the stake have a pace. One of them is honest, so slow
+// or faulty peers with less stake can neither cause a speed nor lower it. Without one, the node limits nothing.
+//
+// The line is busy while the links to that much stake have lagged lately.
+//
+// # Rules
+//
+// With a speed, a node:
+//
+//   - refuses clients while too much of their gossip is queued, or too many records wait for a block
+//   - proposes only as many ids as leave within half of the timeout
+//   - proposes no transfer that it has yet to send, because all peers would request it
+//   - repeats only a little gossip
+//
+// A builder rule that asks for a larger block takes precedence. While the line is busy, the node also waits before
+// it requests missing records or the next block.
+//
+// Three rules need no speed:
+//
+//   - A proposal is not repeated on a link that may still carry it.
+//   - Block sync asks no further peer while responses are arriving from more than a third of the stake.
+//   - If a peer's proposal arrives slowly, the node probes its own line with as many bytes as it would propose. Otherwise,
+//     each validator would learn its speed only from a round that it has made fail.
+//
+// pace.go and rules.go are pure. Line reads the links, and keeps their history.
+package congestion
