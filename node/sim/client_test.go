@@ -32,7 +32,12 @@ func (c *client) run() {
 		}
 		if c.pending != nil {
 			c.follow(p)
-		} else if c.pending = c.next(p); c.pending != nil {
+			return
+		}
+		if c.w.now-c.sentAt < c.w.Engines.clientPause {
+			return
+		}
+		if c.pending = c.next(p); c.pending != nil {
 			c.sentAt = c.w.now
 			c.submit(p)
 		}

@@ -16,13 +16,15 @@ type Engines struct {
 	Spam             int           // records with nonce gaps that an attacker sends at once; 0: no attacker
 	Defect           Defect        // of all nodes; nil: none
 
-	staking  genesis.Staking
-	protocol uint32        // version; 0: that of a new network
-	rule     string        // of all builders; empty: buildOnDemand
-	farDelay time.Duration // of all messages from and to node 0, in addition to Scenario.Delay
-	liveness bool          // see livenessMode
-	guests   uint32        // the most that the genesis admits
-	witness  witness       // nil: none
+	staking     genesis.Staking
+	protocol    uint32        // version; 0: that of a new network
+	rule        string        // of all builders; empty: buildOnDemand
+	farDelay    time.Duration // of all messages from and to node 0, in addition to Scenario.Delay
+	liveness    bool          // see livenessMode
+	guests      uint32        // the most that the genesis admits
+	dataBytes   int           // of each signed transfer
+	clientPause time.Duration // the shortest time between two records of a client
+	witness     witness       // nil: none
 
 	// drive changes the network and advances its time, before the run continues to its end; nil: none.
 	drive func(*Simulation)

@@ -66,7 +66,8 @@ func (w *Simulation) startEngines() error {
 		g.Params.MaxGuests = w.Engines.guests
 		g.Params.MaxGuestBalance = types.MaxAmount / 8 / uint64(w.Engines.guests)
 	}
-	if g.Params.Staking = w.Engines.staking; g.Params.Staking.Enabled() {
+	g.Params.MaxDataBytes = uint32(w.Engines.dataBytes)
+	if g.Params.Staking = w.Engines.staking; g.Params.Staking.Enabled() || w.Engines.dataBytes > 0 {
 		g.ProtocolVersion = cmp.Or(w.Engines.protocol, g.Params.DefaultVersion())
 	}
 
@@ -132,6 +133,7 @@ func (c *client) nextTransfer(p *engineProcess) *types.Record {
 		return r.Finalize()
 	}
 	r.Sender = c.account
+	r.Data = make([]byte, c.w.Engines.dataBytes)
 	return c.sign(p, r)
 }
 
