@@ -22,7 +22,10 @@ import (
 
 var bandwidthDuration = flag.Duration("bandwidth-duration", time.Minute, "how long BenchmarkBandwidth measures each driver")
 
-const bandwidthWarmUp = 10 * time.Second
+const (
+	bandwidthWarmUp = 10 * time.Second
+	comparedShare   = 0.8 // of the estimated highest rate
+)
 
 const (
 	limitedNetwork = `apiVersion: posnet.dev/v1alpha1
@@ -48,13 +51,13 @@ spec:
 // limitedLines is a network of validators with equal bandwidths, and the data of its transfers.
 type limitedLines struct{ validators, megabits, dataBytes int }
 
-// rate returns 0.8 of the highest rate that the lines are estimated to carry. Each node sends its share of the records to all
+// rate returns a multiple of the highest rate that the lines are estimated to carry. Each node sends its share of the records to all
 // peers, and a proposer sends the ids of all records.
-func (l limitedLines) rate() int {
+func (l limitedLines) rate(share float64) int {
 	const idBytes = 33.5 // with framing
 	n, recordBytes := float64(l.validators), 1.05*float64(l.dataBytes)+220
 
-	return int(0.8 * float64(l.megabits) * 1e6 / 8 / ((n - 1) * (recordBytes/n + idBytes)))
+	return int(share * float64(l.megabits) * 1e6 / 8 / ((n - 1) * (recordBytes/n + idBytes)))
 }
 
 func (l limitedLines) network() string {
@@ -76,7 +79,10 @@ func BenchmarkBandwidth(b *testing.B) {
 		simulated := lines.test(b, "--simulate", "--seed=1", "--latency=0")
 
 		b.Run("processes", func(b *testing.B) { comparePaces(b, lines.test(b), simulated) })
-		b.Run("kernel", func(b *testing.B) { comparePaces(b, lines.shapeWithKernel(b), simulated) })
+		b.Run("kernel", func(b *testing.B) {
+			s := lines.shapeWithKernel(b, comparedShare)
+			comparePaces(b, pace{s.Throughput(), s.Duration().Seconds() / float64(s.Blocks)}, simulated)
+		})
 	})
 
 	b.Run("validators=7", func(b *testing.B) {
@@ -103,7 +109,7 @@ func comparePaces(b *testing.B, measured, simulated pace) {
 // test runs posnet test.
 func (l limitedLines) test(b *testing.B, flags ...string) pace {
 	dir := b.ArtifactDir()
-	test := fmt.Sprintf(limitedTest, l.rate(), l.dataBytes, bandwidthWarmUp, *bandwidthDuration)
+	test := fmt.Sprintf(limitedTest, l.rate(comparedShare), l.dataBytes, bandwidthWarmUp, *bandwidthDuration)
 	file := filepath.Join(dir, "test.yaml")
 	check(b, os.WriteFile(file, []byte(l.network()+"---\n"+test), 0o600))
 
@@ -123,8 +129,8 @@ func (l limitedLines) test(b *testing.B, flags ...string) pace {
 	return pace{float64(*step.Load.CommittedInStep) / seconds, seconds / float64(step.Height-step.FromHeight)}
 }
 
-// shapeWithKernel runs the same network and rate, with nodes that know their regions, but no bandwidth.
-func (l limitedLines) shapeWithKernel(b *testing.B) pace {
+// shapeWithKernel runs the same network with nodes that know their regions, but no bandwidth.
+func (l limitedLines) shapeWithKernel(b *testing.B, share float64) loadgen.Stats {
 	m, err := manifest.Read("bench", strings.NewReader(l.network()))
 	check(b, err)
 	m.Spec.Validators[0].Bandwidth = ""
@@ -137,13 +143,31 @@ func (l limitedLines) shapeWithKernel(b *testing.B) pace {
 	n.moveToNamespaces(l.megabits)
 	n.start()
 
-	g := n.startLoad(loadgen.Options{Rate: l.rate(), DataBytes: l.dataBytes})
+	g := n.startLoad(loadgen.Options{Rate: l.rate(share), DataBytes: l.dataBytes})
 	time.Sleep(bandwidthWarmUp)
 	g.Reset()
 	time.Sleep(*bandwidthDuration)
-	s := n.stopLoad(g)
 
-	return pace{s.Throughput(), s.Duration().Seconds() / float64(s.Blocks)}
+	return n.stopLoad(g)
+}
+
+// BenchmarkFullLine offers more than lines carry that the kernel limits. It fails below 0.8 of the estimated highest rate, or
+// after a pause of more than 5 s.
+func BenchmarkFullLine(b *testing.B) {
+	lines := limitedLines{validators: 4, megabits: 2, dataBytes: 4000}
+
+	for _, share := range []float64{1.25, 5} {
+		b.Run(fmt.Sprint("load=", share), func(b *testing.B) {
+			s := lines.shapeWithKernel(b, share)
+
+			b.ReportMetric(0, "ns/op")
+			b.ReportMetric(s.Throughput(), "records/s")
+			b.ReportMetric(s.LongestPause.Seconds(), "longest-pause-s")
+			if s.Throughput() < float64(lines.rate(0.8)) || s.LongestPause > 5*time.Second {
+				b.Errorf("the network commits %.1f records per second, with a pause of %v", s.Throughput(), s.LongestPause)
+			}
+		})
+	}
 }
 
 // BenchmarkFastLine measures what a bandwidth of 1 Gbit adds to ms/block, if each block has one record. The line itself takes
