@@ -46,7 +46,7 @@ func (m *Mesh) Traffic(peer types.PublicKey, kind LinkKind) Traffic {
 // same progress in another way: a pong carries the number of bytes that have left. A heartbeat is an empty pong.
 
 // progressInterval is the time between two such pongs on a link.
-const progressInterval = 100 * time.Millisecond
+const progressInterval = 10 * time.Millisecond
 
 // sendProgress sends the pong that the shaper has asked for, if any.
 func (l *link) sendProgress() error {

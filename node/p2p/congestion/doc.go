@@ -9,7 +9,7 @@
 // The line has a speed once validators with more than a third of the stake have a pace. One of them is honest, so slow
 // or faulty peers with less stake can neither cause a speed nor lower it. Without one, the node limits nothing.
 //
-// The line is busy while the links to that much stake have lagged lately.
+// The line is busy while the links to that much stake have lagged lately, or are in the middle of a message from their peer.
 //
 // # Rules
 //

@@ -99,9 +99,9 @@ func (l *Line) RegossipBytes() (limit int, isLimited bool) {
 	return int(s.bytesWithin(regossipTime)), s.isKnown
 }
 
-// RecordsDelay returns how long to wait for the missing records of a proposal before requesting them.
+// RecordsDelay returns how long to wait for the missing records of a proposal before each request.
 func (l *Line) RecordsDelay() time.Duration {
-	if l.currentSpeed().isBusy {
+	if l.isBusy() {
 		return recordsDelay
 	}
 	return 0
@@ -109,7 +109,7 @@ func (l *Line) RecordsDelay() time.Duration {
 
 // BlockDelay returns how long to wait for consensus before requesting a block that peers have just committed.
 func (l *Line) BlockDelay() time.Duration {
-	if l.currentSpeed().isBusy {
+	if l.isBusy() {
 		return blockDelay
 	}
 	return 0
@@ -160,6 +160,9 @@ func (l *Line) HasHonest(condition func(types.PublicKey) bool) bool {
 	}
 	return validators.ExceedsThird(stake)
 }
+
+// isBusy reports whether a missing message is probably on its way. The peers show that before any link lags.
+func (l *Line) isBusy() bool { return l.currentSpeed().isBusy || l.HasHonest(l.IsSending) }
 
 func (l *Line) currentSpeed() speed {
 	l.mu.Lock()

@@ -14,7 +14,7 @@ const (
 	// regossipTime is how much of a link's time repeated gossip may take in each second.
 	regossipTime = 100 * time.Millisecond
 
-	// recordsDelay is the wait before a request for missing records on a busy line. It outlasts the gossipWindow of their sender.
+	// recordsDelay is the wait before each request for missing records on a busy line. It outlasts the gossipWindow of their sender.
 	recordsDelay = time.Second
 	// blockDelay is the wait before a request for the next block. It outlasts recordsDelay, and the response.
 	blockDelay = 2 * time.Second
