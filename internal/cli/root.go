@@ -190,7 +190,7 @@ transaction, such as a transfer or a delegation, a record.`
 		load.New(&endpoint.Flags{}),
 		lab.New(),
 	)
-	root.AddCommand(manual.New())
+	root.AddCommand(manual.New(), test.NewRunCase())
 	addVersion(root, version)
 	usage.CompleteCommonFlags(root)
 	usage.WrapFlagHelp(root)

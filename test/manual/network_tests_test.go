@@ -82,12 +82,19 @@ func runExperiments(t *testing.T, path string) {
 			continue // processes take minutes, and their numbers vary
 		}
 
-		s.mayFail = strings.Contains(c.Shown, "\nFailed: ")
-		output := s.execute(c.Line)
-		for line := range strings.Lines(c.Shown) {
-			if line != "…\n" && !strings.Contains(output, line) {
-				t.Errorf("posnet %s does not print\n%s\nbut\n%s", c.Line, line, output)
-			}
+		s.expectLines(c.Line, c.Shown)
+	}
+}
+
+// expectLines runs a command, which must print each line that a page shows.
+func (s *shell) expectLines(command, shown string) {
+	s.t.Helper()
+
+	s.mayFail = strings.Contains(shown, "\nFailed: ")
+	output := s.execute(command)
+	for line := range strings.Lines(shown) {
+		if line != "…\n" && !strings.Contains(output, line) {
+			s.t.Errorf("posnet %s does not print\n%s\nbut\n%s", command, line, output)
 		}
 	}
 }

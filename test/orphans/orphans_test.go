@@ -6,6 +6,7 @@ package orphans_test
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -57,6 +58,7 @@ func newRun(t *testing.T) *run {
 	r := &run{t: t, dir: t.TempDir()}
 	check(t, os.WriteFile(filepath.Join(r.dir, "posnet.yaml"), []byte(manifest), 0o600))
 	check(t, os.WriteFile(filepath.Join(r.dir, "script"), []byte(script), 0o600))
+	check(t, os.Symlink(r.command("").Path, filepath.Join(r.dir, "build")))
 
 	t.Cleanup(func() {
 		for pid := range r.processes() {
@@ -114,6 +116,12 @@ func (r *run) start(args string) {
 	r.t.Cleanup(func() { runtime.KeepAlive(r.main) })
 
 	await.NoError(r.t, "posnet is ready", func() error {
+		if strings.Contains(args, "program") {
+			if !strings.Contains(fmt.Sprint(r.processes()), " validator ") {
+				return errors.New("no node runs")
+			}
+			return nil
+		}
 		if strings.Contains(args, "script") {
 			_, err := os.Stat(filepath.Join(r.dir, "ready"))
 			return err
@@ -159,6 +167,7 @@ func TestNoProcessIsLeft(t *testing.T) {
 		{"detached", up + "--detach", "SIGKILL with a stopped node, down, git clean"},
 		{"command", up + "-- sh script", "SIGTERM, SIGKILL, down, git clean"},
 		{"test", "test -f posnet.yaml -- sh script", "SIGTERM, SIGKILL"},
+		{"program", "test -f posnet.yaml --vary program=build", "SIGTERM, SIGKILL"},
 	} {
 		for ending := range strings.SplitSeq(way.endings, ", ") {
 			t.Run(way.name+"/"+ending, func(t *testing.T) {

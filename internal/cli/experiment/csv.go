@@ -34,6 +34,9 @@ func columns(factors []Factor, rows []Row) []column {
 	all := []column{textColumn("test", func(r Row) string { return r.Test })}
 	for _, factor := range factors {
 		all = append(all, textColumn(factor.Name, func(r Row) string { return r.Settings[factor.Name] }))
+		if len(factor.Hashes) > 0 {
+			all = append(all, textColumn("programHash", func(r Row) string { return r.ProgramHash }))
+		}
 	}
 
 	all = append(all,

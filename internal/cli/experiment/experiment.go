@@ -13,6 +13,7 @@ import (
 type Factor struct {
 	Name   string
 	Values []string
+	Hashes []string // of each value, if those are the paths of programs
 }
 
 // Levels has a value for each factor.
@@ -99,6 +100,7 @@ func (e *Experiment) Rows(test string) (rows []Row) {
 
 			for _, row := range steps {
 				row.Settings = settings
+				row.ProgramHash = e.programHash(c.Levels)
 				row.Run = run.Number
 				row.RunVerdict = run.Verdict
 				row.Replay = run.Replay
@@ -109,6 +111,26 @@ func (e *Experiment) Rows(test string) (rows []Row) {
 	}
 
 	return rows
+}
+
+// programHash returns that of a combination's program, if the experiment varies programs.
+func (e *Experiment) programHash(levels Levels) string {
+	for i, factor := range e.Factors {
+		if len(factor.Hashes) > 0 {
+			return factor.Hashes[slices.Index(factor.Values, levels[i])]
+		}
+	}
+	return ""
+}
+
+// programNotes tell which build each path had. The file at a path changes with each rebuild.
+func (e *Experiment) programNotes() (notes []string) {
+	for _, factor := range e.Factors {
+		for i, hash := range factor.Hashes {
+			notes = append(notes, "The SHA-256 of "+factor.Values[i]+" begins with "+hash+".")
+		}
+	}
+	return notes
 }
 
 // settings returns the values of a combination by the names of their factors.

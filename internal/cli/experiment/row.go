@@ -46,6 +46,8 @@ type Row struct {
 	// Measures are the results of spec.measures. One that had an error is absent.
 	Measures map[string]float64 `json:"measures,omitempty"`
 
+	ProgramHash string `json:"programHash,omitempty"` // see Factor.Hashes
+
 	RunVerdict v1alpha1.Verdict `json:"runVerdict,omitempty"`
 	Replay     string           `json:"replay,omitempty"`
 	Logs       string           `json:"logs,omitempty"`

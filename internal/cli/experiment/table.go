@@ -54,7 +54,7 @@ func (e *Experiment) Tables() []Table {
 func (e *Experiment) Table() Table {
 	measures := e.measures()
 
-	t := Table{Title: "Results", Header: header(e.Factors, "VERDICT")}
+	t := Table{Title: "Results", Header: header(e.Factors, "VERDICT"), Notes: e.programNotes()}
 	for _, m := range measures {
 		t.Header = append(t.Header, m.header)
 	}

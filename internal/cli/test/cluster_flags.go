@@ -73,6 +73,10 @@ func (f *ClusterFlags) RunExperiments(cmd *cobra.Command, cluster Cluster) ([]*t
 		return nil, err
 	}
 
+	if s.design.variesPrograms() {
+		return nil, usage.Errorf("--vary %s works only on this host: in a cluster, use --vary image=IMAGE,IMAGE", programFactor)
+	}
+
 	objects, err := LoadFiles(f.Files)
 	if err != nil {
 		return nil, err

@@ -156,6 +156,7 @@ func TestInvalidClusterFlags(t *testing.T) {
 		"--runs 1 --load rate=0":                 "rate",
 		"--vary load.rate=1,2 --load rate=3":     "--load",
 		"--vary latency=0,5ms":                   "latency",
+		"--vary program=a,b":                     "image",
 		"--baseline":                             "--vary",
 
 		"--spec {}":          "--spec requires",

@@ -109,6 +109,9 @@ func (f *laptopFlags) runTests(cmd *cobra.Command) ([]*testreport.Run, error) {
 		return nil, err
 	}
 
+	if s.design.variesPrograms() {
+		return s.runWithBuilds(cmd.Context(), d)
+	}
 	if f.experiment.areSet(cmd.Flags()) {
 		return s.runExperiments(cmd.Context(), d)
 	}
@@ -124,7 +127,7 @@ func (f *laptopFlags) parse(cmd *cobra.Command) (s suite, d laptopDriver, err er
 	if s, err = f.newSuite(cmd, f.settings, f.experiment); err != nil {
 		return s, nil, err
 	}
-	if err := s.design.checkForRealNodes(); err != nil && !f.simulate {
+	if err := f.checkDesign(s.design); err != nil {
 		return s, nil, err
 	}
 

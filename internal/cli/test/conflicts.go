@@ -100,3 +100,16 @@ func (f *laptopFlags) checkGeneratedTests(flags *pflag.FlagSet) error {
 	}
 	return nil
 }
+
+// checkDesign refuses factors that do not fit the other flags.
+func (f *laptopFlags) checkDesign(d design) error {
+	switch {
+	case d.variesPrograms() && len(f.nodes) > 0:
+		return usage.Errorf("--vary %s cannot be combined with --node, because each program runs all nodes", programFactor)
+	case d.variesPrograms() && f.Command.IsGiven():
+		return usage.Errorf("--vary %s cannot be combined with a command after --: run the test with each program in turn", programFactor)
+	case !f.simulate:
+		return d.checkForRealNodes()
+	}
+	return nil
+}

@@ -36,6 +36,8 @@ type laptopDriver interface {
 
 	// runAlone is like run, but does all that helps to understand a failure. A test that cannot run is an error.
 	runAlone(ctx context.Context, c testCase, r *testreport.Run, p *testreport.Progress, csv *testreport.LiveCSV) error
+	// delegate is like run, but leaves the nodes and the checks to another build.
+	delegate(c testCase, round int, r *testreport.Run, p *testreport.Progress, run buildRun)
 }
 
 // traits are what a sweep must know about its driver.

@@ -86,7 +86,7 @@ func hashInputs(c testCase, d driver) (hash [sha256.Size]byte, err error) {
 		}
 	}
 
-	inputs := []any{test, c.settings.latency}
+	inputs := []any{test, c.settings.latency, c.settings.program} // equal programs are refused earlier
 	var earlierNames []string
 	for _, n := range networks {
 		nodes, err := planNodes(n, earlierNames)

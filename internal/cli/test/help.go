@@ -33,6 +33,9 @@ others. Write values with commas as a YAML list: --vary 'NAME=[A, B]'.
 A NAME such as steps.slow.delay.by varies a field of the step slow, which each
 test must have. The value replaces the field, and null removes a list or object.
 
+--vary program=bin/stock,bin/posnet compares builds of posnet, such as one with a
+changed rule. "posnet manual change-rule" has an example.
+
 posnet refuses two values that would certainly give equal runs, such as those of
 a field that each validator overrides.
 

@@ -48,7 +48,7 @@ func (d processDriver) newRun(c testCase, _ int, experimentArgs []string) *testr
 		flags = d.seedArgs(r.Seed)
 	}
 
-	r.Replay = replayCommand(d.files, c.command, slices.Concat(flags, c.settings.args(), experimentArgs, d.args))
+	r.Replay = replayCommand(d.files, c, slices.Concat(flags, c.settings.args(), experimentArgs, d.args))
 	return r
 }
 
@@ -64,8 +64,37 @@ func (d processDriver) runAlone(ctx context.Context, c testCase, r *testreport.R
 	return d.runNodes(ctx, c, r, p)
 }
 
-// runNodes runs a test on a new network, and the user's command meanwhile.
+func (d processDriver) delegate(c testCase, _ int, r *testreport.Run, p *testreport.Progress, run buildRun) {
+	p.Print("test %s: network %s", r.Test.Name, c.network.Name)
+	p.Update("  running")
+
+	_ = d.withDir(c, r, p, func(dir string) error { // after an error, the run has the verdict Error
+		request := newCaseRequest(c)
+		request.Processes = &processRun{Dir: dir, Ports: d.ports}
+
+		run(request)
+		return nil
+	})
+}
+
 func (d processDriver) runNodes(ctx context.Context, c testCase, r *testreport.Run, p *testreport.Progress) error {
+	return d.withDir(c, r, p, func(dir string) error { return d.runNodesIn(ctx, dir, c, r, p) })
+}
+
+// withDir gives a run its directory, and prints the result.
+func (d processDriver) withDir(c testCase, r *testreport.Run, p *testreport.Progress, run func(dir string) error) error {
+	defer p.Finish(r)
+
+	return d.dirs.runIn(r, func(dir string) error {
+		r.Logs = filepath.Join(dir, c.network.Name)
+		local.WarnOfCheckpoints(d.errs, r.Logs)
+
+		return run(dir)
+	})
+}
+
+// runNodesIn runs a test on a new network, and the user's command meanwhile.
+func (d processDriver) runNodesIn(ctx context.Context, dir string, c testCase, r *testreport.Run, p *testreport.Progress) error {
 	n := c.network.DeepCopy() // later rounds need it unchanged
 	command := c.command.NewCheck(r, p)
 
@@ -73,7 +102,7 @@ func (d processDriver) runNodes(ctx context.Context, c testCase, r *testreport.R
 	o := testdriver.Options{
 		Network: supervisor.Options{
 			Manifest: n, Source: c.networkFile, Snapshots: manifest.Snapshots{n.Spec.Ledger.Snapshot: c.snapshot()},
-			Reset: true, Ports: d.ports, Programs: c.programs,
+			Dir: dir, Reset: true, Ports: d.ports, Programs: c.programs,
 		},
 		Test: r.Test, AllowsSlowHost: d.isConformance,
 		OnStart: func(started *supervisor.Supervisor) {
@@ -110,19 +139,13 @@ func (d processDriver) runNodes(ctx context.Context, c testCase, r *testreport.R
 		}
 	}
 
-	defer p.Finish(r)
-	return d.dirs.runIn(r, func(dir string) error {
-		o.Network.Dir = dir
-		r.Logs = filepath.Join(dir, n.Name)
-		local.WarnOfCheckpoints(d.errs, r.Logs)
+	err := testdriver.Run(ctx, o)
+	if err != nil {
+		r.Abort(err.Error())
+	}
+	command.Finish()
 
-		err := testdriver.Run(ctx, o)
-		if err != nil {
-			r.Abort(err.Error())
-		}
-		command.Finish()
-		return err
-	})
+	return err
 }
 
 func nodesOf(network *supervisor.Supervisor) []testcommand.Node {

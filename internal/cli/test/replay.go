@@ -39,8 +39,16 @@ func isSameProgram(a, b string) bool {
 }
 
 // replayCommand returns the command that runs tests again on a laptop.
-func replayCommand(files []string, command testcommand.Options, flags []string) string {
-	return replayProgram() + " test " + ReplayArgs(files, command, flags)
+func replayCommand(files []string, c testCase, flags []string) string {
+	program := replayProgram()
+	if path := c.settings.program; path != "" {
+		if filepath.Base(path) == path { // the shell would search the PATH
+			path = "./" + path
+		}
+		program = shell.Words(filepath.ToSlash(path))
+	}
+
+	return program + " test " + ReplayArgs(files, c.command, flags)
 }
 
 // ReplayArgs returns the quoted arguments that run the tests of files again.

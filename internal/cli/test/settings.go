@@ -29,6 +29,8 @@ type settings struct {
 	latency    time.Duration
 	hasLatency bool
 
+	program string // the value of that factor, if the experiment has it
+
 	specEdits local.SpecEdits // of the user's --spec
 
 	// The paths of a combination in the spec of a network are one more edit. Its text is the last of specs.

@@ -34,7 +34,7 @@ func writeShrunk(ctx context.Context, c testCase, seed uint64, r *testreport.Run
 
 	path := filepath.Join(filepath.Dir(r.Logs), "shrunk.yaml")
 	flags := append([]string{"--simulate", "--seed", r.Seed}, c.settings.args()...)
-	replay := replayCommand([]string{path}, c.command, flags)
+	replay := replayCommand([]string{path}, c, flags)
 	text := fmt.Appendf(nil, "# %s\n", replay)
 	for i, object := range append([]any{t}, c.dependencies()...) {
 		encoded, err := document.EncodeYAML(object)

@@ -73,7 +73,7 @@ func (d simulatorDriver) newRun(c testCase, round int, experimentArgs []string) 
 		flags = append(flags, "--seeds", strconv.Itoa(d.seeds))
 	}
 
-	r.Replay = replayCommand(d.files, c.command, append(flags, experimentArgs...))
+	r.Replay = replayCommand(d.files, c, append(flags, experimentArgs...))
 	return r
 }
 
@@ -93,6 +93,13 @@ func (d simulatorDriver) run(ctx context.Context, c testCase, round int, r *test
 		r.Abort(err.Error())
 	}
 	return nil
+}
+
+func (d simulatorDriver) delegate(c testCase, round int, _ *testreport.Run, _ *testreport.Progress, run buildRun) {
+	request := newCaseRequest(c)
+	request.Seed = new(d.traits().seed(round))
+
+	run(request)
 }
 
 // runAlone runs a test with each seed until one does not pass. The run becomes that of this seed, or else that of the first one.

@@ -28,6 +28,8 @@ func (p *Page) Examples(prefix string) (examples []Example) {
 	return atLeastOne(p, "sh block with its output", examples)
 }
 
+var posnetPrompt = regexp.MustCompile(`^\$ (?:bin/)?posnet `)
+
 // posnetLine matches a line that runs posnet, and its arguments without a comment.
 var posnetLine = regexp.MustCompile(`(?m)^(?:make posnet && )?(?:bin/)?posnet (.+?)(?:\s+#.*)?$`)
 
@@ -38,7 +40,7 @@ func (p *Page) PosnetCommands() (commands []Command) {
 
 	for _, b := range p.blocks {
 		switch {
-		case b.Language == "console" && strings.HasPrefix(b.Code, "$ posnet "):
+		case b.Language == "console" && posnetPrompt.MatchString(b.Code):
 			for _, c := range b.Transcript() {
 				if match := posnetLine.FindStringSubmatch(c.Line); match != nil {
 					commands = append(commands, Command{Line: match[1], Shown: c.Shown})
