@@ -23,4 +23,5 @@
 // Each end sends a pong after a second without messages, and closes the link after four seconds
 // without data. If request and response of the upgrade have the header Posnet-Pacing, a positive
 // integer, both times are multiplied by the smaller value. If that is above 1, an end may omit every second pong.
+// A pong with four bytes reports how much of the next message has left a node with a bandwidth; see traffic.go.
 package p2p

@@ -123,8 +123,10 @@ type conn struct {
 	// handshakeBytes counts the bytes read during the handshake, at most maxHandshakeBytes.
 	handshakeBytes int
 
-	written  atomic.Int64 // bytes, including those of a write in progress
-	arriving atomic.Int64 // bytes that were read since the last complete message
+	written   atomic.Int64 // bytes, including those of a write in progress
+	announced atomic.Int64 // what written will be after the current batch, without its framing
+	framing   atomic.Int64 // the part of written that was not announced
+	arriving  atomic.Int64 // bytes that were read since the last complete message
 
 	pending *quota.Share // while the handshake is not complete; nil if this node dialed
 }
@@ -156,7 +158,10 @@ func (c *conn) readWithin(p []byte, timeout time.Duration) (int, error) {
 }
 
 func (c *conn) Write(p []byte) (int, error) {
-	c.written.Add(int64(len(p)))
+	if extra := c.written.Add(int64(len(p))) - c.announced.Load(); extra > 0 {
+		c.announced.Add(extra)
+		c.framing.Add(extra)
+	}
 	return c.Conn.Write(p)
 }
 

@@ -29,3 +29,33 @@ func TestPeerThatDoesNotReadIsNoSlowLine(t *testing.T) {
 		return nil
 	})
 }
+
+// Loopback delays its acknowledgments, so a small message is often in the socket, with its framing.
+func TestSentBytesNeverDecrease(t *testing.T) {
+	nodes := newNetwork(t, 2, nil)
+	waitAllUp(t, nodes)
+	a, b := nodes[0], nodes[1]
+
+	for i := range 20 {
+		var before Traffic
+		await.NoError(t, "all is acknowledged", func() error {
+			if before = a.Traffic(b.key, BulkLink); before.Backlog > 0 {
+				return fmt.Errorf("%+v", before)
+			}
+			return nil
+		})
+
+		b.Send(a.key, KindRecords, nil) // a dialogue makes the delay likely
+		a.Send(b.key, KindRecords, make([]byte, 200))
+		await.NoError(t, "the message arrives", func() error {
+			if count := b.count(); count <= i {
+				return fmt.Errorf("%d have arrived", count)
+			}
+			return nil
+		})
+
+		if after := a.Traffic(b.key, BulkLink); after.Offered-after.Backlog < before.Offered {
+			t.Fatalf("the link had %+v, and then %+v", before, after)
+		}
+	}
+}

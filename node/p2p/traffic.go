@@ -11,7 +11,7 @@ import (
 
 // Traffic describes the bytes on one link. Its counters begin with the link, and all fields are 0 while that is down.
 type Traffic struct {
-	Offered int64 // bytes of all messages that this node has queued
+	Offered int64 // bytes of all messages that this node has queued, and the framing of those that it has written
 	// Backlog is the part of them that waits for the line, or that the peer's host has yet to acknowledge.
 	// It omits what waits for a processor, for a simulated delay, or for a peer that does not read.
 	Backlog int64
@@ -35,18 +35,25 @@ func (m *Mesh) Traffic(peer types.PublicKey, kind LinkKind) Traffic {
 
 	backlog := m.shaper.backlog(l)
 	if inSocket, isSending := socketBacklog(l.conn.Conn); isSending {
-		restOfBatch := max(0, l.batchEnd.Load()-l.conn.written.Load())
+		restOfBatch := max(0, l.conn.announced.Load()-l.conn.written.Load())
 		backlog += inSocket + restOfBatch + l.queue.dueBytes(l.peer.effectiveFault().Delay)
 	}
 
-	return Traffic{Offered: l.offered.Load(), Backlog: backlog, Received: l.received.Load(), Arriving: l.conn.arriving.Load()}
+	return Traffic{
+		Offered: l.offered.Load() + l.conn.framing.Load(), Backlog: backlog,
+		Received: l.received.Load(), Arriving: l.conn.arriving.Load(),
+	}
 }
 
 // On a real line, a peer sees a long message arrive bit by bit. The shaper passes on only whole messages, so it shows the
 // same progress in another way: a pong carries the number of bytes that have left. A heartbeat is an empty pong.
 
-// progressInterval is the time between two such pongs on a link.
-const progressInterval = 10 * time.Millisecond
+const (
+	// progressInterval is the time between two such pongs on a link.
+	progressInterval = 10 * time.Millisecond
+	// progressBytes is the size of one on the wire, if it has no mask. It is no traffic of the modeled line.
+	progressBytes = 28
+)
 
 // sendProgress sends the pong that the shaper has asked for, if any.
 func (l *link) sendProgress() error {
@@ -55,6 +62,7 @@ func (l *link) sendProgress() error {
 		return nil
 	}
 
+	l.conn.announced.Add(progressBytes)
 	l.wroteBatch, l.lastWrite = true, time.Now() // a heartbeat would deny the progress
 	return l.ws.WriteControl(websocket.PongMessage, binary.BigEndian.AppendUint32(nil, bytes), l.lastWrite.Add(l.timeouts.writeTimeout))
 }

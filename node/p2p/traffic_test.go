@@ -26,7 +26,7 @@ func TestBothEndsSeeALongMessage(t *testing.T) {
 			sent := int64(float64(seconds) * bytesPerSecond)
 			isNear := func(got, tolerance int64) bool { return got > sent-tolerance && got < sent+tolerance }
 
-			if !isNear(out.Offered-out.Backlog, 5_000) || !isNear(in.Arriving, 110_000) || in.Received != 0 {
+			if !isNear(out.Offered-out.Backlog, 10_000) || !isNear(in.Arriving, 110_000) || in.Received != 0 {
 				t.Fatalf("after %d bytes, the sender has %+v, and the receiver %+v", sent, out, in)
 			}
 		}
@@ -34,10 +34,10 @@ func TestBothEndsSeeALongMessage(t *testing.T) {
 		time.Sleep(time.Minute)
 		synctest.Wait()
 
-		if out := a.Traffic(b.key, BulkLink); out != (Traffic{Offered: size + entryHeaderBytes}) {
+		if out := a.Traffic(b.key, BulkLink); out.Backlog > 0 || out.Offered < size || out.Offered > size*101/100 {
 			t.Errorf("at the end, the sender has %+v", out)
 		}
-		if in, votes := b.Traffic(a.key, BulkLink), b.Traffic(a.key, VoteLink); in != (Traffic{Received: 1}) || votes != (Traffic{}) {
+		if in, votes := b.Traffic(a.key, BulkLink), b.Traffic(a.key, VoteLink); in.Received != 1 || in.Arriving > 0 || votes.Arriving+votes.Received > 0 {
 			t.Errorf("at the end, the receiver has %+v, and %+v for votes", in, votes)
 		}
 	})

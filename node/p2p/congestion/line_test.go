@@ -89,9 +89,14 @@ func TestFreeLineLimitsNothing(t *testing.T) {
 		return p2p.Traffic{Offered: 400 + elapsed.Milliseconds(), Backlog: 400}
 	}
 
+	sparse := func(elapsed time.Duration, _ p2p.LinkKind) p2p.Traffic { // one small message is never acknowledged
+		return p2p.Traffic{Offered: 1000 + elapsed.Milliseconds()/4, Backlog: 235}
+	}
+
 	for name, peers := range map[string][]behavior{
+		"less than a packet":             {sparse, sparse, sparse, sparse, sparse, sparse},
 		"less than a third reads slowly": {slow, draining(p2p.VoteLink, 100)},
-		"all peers send slowly":          {dripping, dripping, dripping, dripping, dripping, dripping},
+		"less than a third sends slowly": {dripping, dripping},
 		"a partition":                    {slow, broken, broken, broken, broken, broken},
 		"distance":                       {far, far, far, far, far, far},
 	} {
@@ -155,15 +160,15 @@ func TestLineDrains(t *testing.T) {
 func TestPaceFollowsTheLinks(t *testing.T) {
 	now := time.Now()
 	slow := pace{bytesPerSecond: 1000, laggedAt: now.Add(-time.Minute)}
-	before := reading{bulk: p2p.Traffic{Offered: 9000, Backlog: 700}}
+	before := reading{bulk: p2p.Traffic{Offered: 9000, Backlog: 2700}}
 
 	for name, c := range map[string]struct {
 		after p2p.Traffic
 		want  pace
 	}{
-		"a lag measures it":      {p2p.Traffic{Offered: 9000, Backlog: 300}, pace{400, now}},
-		"more traffic raises it": {p2p.Traffic{Offered: 14_000}, pace{5700, slow.laggedAt}},
-		"less traffic keeps it":  {p2p.Traffic{Offered: 9000}, slow},
+		"a lag measures it":      {p2p.Traffic{Offered: 9000, Backlog: 2300}, pace{400, now}},
+		"more traffic raises it": {p2p.Traffic{Offered: 14_000}, pace{7700, slow.laggedAt}},
+		"less traffic keeps it":  {p2p.Traffic{Offered: 9000, Backlog: 2700}, slow},
 		"a new link ends it":     {p2p.Traffic{Offered: 50}, pace{}},
 	} {
 		if got := slow.next(before, reading{bulk: c.after}, time.Second, now); got != c.want {

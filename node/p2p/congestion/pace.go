@@ -12,6 +12,8 @@ import (
 const (
 	// lagTime is how long bytes must wait until a link lags. No distance on earth explains that.
 	lagTime = 500 * time.Millisecond
+	// packetBytes may wait without a lag: a peer can delay its acknowledgment, and a single packet can be lost.
+	packetBytes = 1500
 	// paceMemory is how long a pace holds after the last lag. It outlasts the time between two proposals of one validator.
 	paceMemory = 10 * time.Minute
 	// busyMemory is how long a link counts as busy after the last lag.
@@ -52,7 +54,7 @@ func sentBytes(before, after p2p.Traffic) int64 {
 // lags reports whether a link has sent only a part of its earlier backlog. One that has sent nothing is broken, not slow.
 func lags(before, after p2p.Traffic) bool {
 	sent := sentBytes(before, after)
-	return sent > 0 && sent < before.Backlog
+	return sent > 0 && before.Backlog-sent > packetBytes
 }
 
 // arrivesSlowly reports whether the same message was arriving at two readings, and has grown.
