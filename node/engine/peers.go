@@ -30,6 +30,10 @@ func (e *Engine) Allowed(key types.PublicKey) bool {
 
 // LinkUp implements p2p.Handler. It sends the peer what it may have missed.
 func (e *Engine) LinkUp(peer types.PublicKey) {
+	if isNewBulkLink := e.peers.Get(peer).Connected; isNewBulkLink { // the old one has lost its responses
+		e.enqueueCall(func() { e.blockSync.OnDisconnect(peer) })
+	}
+
 	e.peers.Connect(peer)
 	e.postEvent(consensus.PeerConnectionChanged{Validator: peer, Connected: true})
 	e.peering.Greet(peer)
