@@ -139,7 +139,7 @@ func (b *Builder) draftBlock(winner types.PublicKey, at types.Time, output lotte
 
 	lineLimits, isLimited := b.limitsOfLine(limits)
 	selected := b.selectRecords(execution, lineLimits)
-	if isLimited && !b.Rule.holdsFor(selected) { // a slow line must not make the block smaller than the rule asks for
+	if isLimited && b.isTooSmall(selected) {
 		if execution, records, err = b.beginBlock(winner, at); err != nil {
 			return nil, err
 		}
@@ -196,6 +196,11 @@ func (b *Builder) limitsOfLine(limits blockbuilder.Limits) (blockbuilder.Limits,
 		limits.Held = b.Line.Unsent()
 	}
 	return limits, isLimited
+}
+
+// isTooSmall reports whether a slow line has left a block without records, or with fewer than the rule that asks for it.
+func (b *Builder) isTooSmall(selected []types.VerifiedRecord) bool {
+	return len(selected) == 0 || (b.Rule.isSatisfied() && !b.Rule.holdsFor(selected))
 }
 
 // selectRecords applies records of the pool to a block, and drops those that no block can include.

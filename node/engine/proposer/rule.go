@@ -78,10 +78,6 @@ func (r *Rule) holdsForEmptyPool() bool {
 
 // holdsFor reports whether the rule asks for a block with only these records of the pool.
 func (r *Rule) holdsFor(records []types.VerifiedRecord) bool {
-	if len(records) == 0 {
-		return r.holdsForEmptyPool()
-	}
-
 	in := r.inputs()
 	in.Size, in.Bytes = len(records), 0
 	for _, one := range records {
