@@ -43,3 +43,5 @@ func (w *Simulation) setGenesis(g *genesis.Genesis) (err error) {
 	w.networkID = g.Network()
 	return err
 }
+
+func (w *Simulation) hasLargeRecords() bool { return w.Engines != nil && w.Engines.dataBytes > 0 }

@@ -50,13 +50,17 @@ func (s *Scenario) withSlowLines() *Scenario {
 	return s
 }
 
-// responseCounter adds up the bytes of all responses of block sync.
+// responseCounter adds up the bytes of all responses of block sync, and notes when each validator has last voted.
 type responseCounter struct {
 	arrivalCounter
-	bytes int
+	bytes    int
+	lastVote map[types.PublicKey]time.Duration
 }
 
-func (c *responseCounter) onReceive(_ *engineProcess, _ types.PublicKey, m rawMessage) {
+func (c *responseCounter) onReceive(p *engineProcess, _ types.PublicKey, m rawMessage) {
+	if message, _ := m.decode(); m.kind == p2p.KindVote {
+		c.lastVote[signerOf(message)] = p.w.now
+	}
 	if m.kind == p2p.KindBlocksResponse {
 		c.bytes += len(m.bytes)
 	}
@@ -70,7 +74,7 @@ func TestCatchingUpOnASlowLine(t *testing.T) {
 	for _, seed := range suitetest.Seeds(t, 2, 10) {
 		suitetest.RunSeed(t, seed, func(t *testing.T) {
 			n := newLimitedNetwork(t, seed, []uint64{2e6, 2e6, 2e6, 2e6})
-			responses := &responseCounter{}
+			responses := &responseCounter{lastVote: map[types.PublicKey]time.Duration{}}
 			n.w.Engines.witness = responses
 
 			var sent uint64
@@ -92,6 +96,30 @@ func TestCatchingUpOnASlowLine(t *testing.T) {
 			if behind := n.w.reference.height() - n.Backend(absent).Head(); behind > 1 || responses.bytes > 4*gapBytes {
 				t.Errorf("the node is %d blocks behind, and has fetched %d bytes for a gap of %d", behind, responses.bytes, gapBytes)
 			}
+			if responses.lastVote[n.w.Keys[absent]] < n.Now()-2*time.Second {
+				t.Error("the validator does not vote")
+			}
 		})
+	}
+}
+
+func TestOnlyTheSlowNodeRefusesClients(t *testing.T) {
+	const slow, perSecond = 3, 50
+	n := newLimitedNetwork(t, 1, []uint64{50e6, 50e6, 50e6, 1e6})
+	n.advance(t, time.Second)
+
+	var nonces, refusals [4]uint64
+	for i := range 20 * perSecond {
+		n.advance(t, time.Second/perSecond)
+
+		if node := i % 4; n.submitData(node, nonces[node], 4000) == nil {
+			nonces[node]++
+		} else {
+			refusals[node]++
+		}
+	}
+
+	if refusals[slow] == 0 || refusals != [4]uint64{slow: refusals[slow]} {
+		t.Errorf("the nodes have refused %v transfers", refusals)
 	}
 }
