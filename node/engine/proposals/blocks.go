@@ -70,7 +70,7 @@ func New(c Config) *Blocks {
 		Links: c.Links, Line: c.Line, Peers: c.Peers, Clock: c.Clock, MaxDataBytes: c.MaxDataBytes,
 		Verify: c.Verifier.Verify, IsVerifying: c.Admission.IsVerifying, Enqueue: c.Enqueue, Retry: b.retry,
 	})
-	b.Server = recordfetch.Server{Pool: c.Pool, Links: c.Links, Enqueue: c.Enqueue, BlockRecords: b.blockRecords}
+	b.Server = recordfetch.Server{Pool: c.Pool, Links: c.Links, Line: c.Line, Enqueue: c.Enqueue, BlockRecords: b.blockRecords}
 
 	return b
 }

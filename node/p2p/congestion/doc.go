@@ -7,7 +7,7 @@
 //
 // A link lags if bytes have waited for half a second although it kept sending. What it has sent meanwhile is its pace.
 // The line has a speed once validators with more than a third of the stake have a pace. One of them is honest, so slow
-// or faulty peers with less stake can neither cause a speed nor lower it. Without one, the node limits nothing.
+// or faulty peers with less stake cannot make a line seem slower than it is. Without one, the node limits nothing.
 //
 // The line is busy while the links to that much stake have lagged lately, or are in the middle of a message from their peer.
 //
@@ -19,12 +19,11 @@
 //   - proposes only as many ids as leave within half of the timeout
 //   - proposes no transfer that it has yet to send, because all peers would request it
 //   - repeats only a little gossip
+//   - ignores a request for records while the link to that peer has a long backlog
 //
-// A builder rule that asks for a larger block takes precedence. While the line is busy, the node also waits before
-// it requests missing records or the next block.
+// A builder rule that asks for a larger block takes precedence. The other rules need no speed:
 //
-// Three rules need no speed:
-//
+//   - While the line is busy, the node waits before it requests missing records or the next block.
 //   - A proposal is not repeated on a link that may still carry it.
 //   - Block sync asks no further peer while responses are arriving from more than a third of the stake.
 //   - If a peer's proposal arrives slowly, the node probes its own line with as many bytes as it would propose. Otherwise,

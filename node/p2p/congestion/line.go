@@ -115,9 +115,9 @@ func (l *Line) BlockDelay() time.Duration {
 	return 0
 }
 
-// ProbeBytes returns how much gossip the node must send to all peers now, to find out whether it could propose the records
-// that are waiting. Call it once per second while there are some. A faulty peer can cause one probe per propose timeout.
-func (l *Line) ProbeBytes(waiting int) int {
+// ProbeBytes returns how much gossip the node must send to all peers now, to find out whether it could propose so many
+// records. Call it once per second while some are waiting. A faulty peer can cause one probe per propose timeout.
+func (l *Line) ProbeBytes(records int) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
@@ -129,12 +129,18 @@ func (l *Line) ProbeBytes(waiting int) int {
 		return 0
 	}
 	l.probedAt = now
-	return waiting * idBytes
+	return records * idBytes
 }
 
 // MayCarryProposal reports whether the link to a peer may still carry the proposal that the peer lacks.
 func (l *Line) MayCarryProposal(peer types.PublicKey) bool {
 	return mayCarryProposal(l.meter(peer, p2p.VoteLink))
+}
+
+// IsClogged reports whether records for a peer would wait so long that it would request them again, or not need them anymore.
+func (l *Line) IsClogged(peer types.PublicKey) bool {
+	s := l.currentSpeed()
+	return s.isKnown && s.isClogged(l.meter(peer, p2p.BulkLink).Backlog)
 }
 
 // IsSending reports whether a peer is in the middle of a message that is not one of consensus.

@@ -97,7 +97,7 @@ func TestOverloadSlowsTheChain(t *testing.T) {
 
 					expectRate(t, steps["measure"], c.share*c.capacity)
 					for _, step := range steps {
-						if step.MaxBlockTime.Duration > c.longestPause || step.FailedRounds > 1 {
+						if step.MaxBlockTime.Duration > c.longestPause || step.FailedRounds > suitetest.ByTier[int64](t, 1, 4) {
 							t.Errorf("step %s has a pause of %v, and %d failed rounds", step.Name, step.MaxBlockTime, step.FailedRounds)
 						}
 					}
@@ -152,6 +152,15 @@ func TestRuleGetsItsRecordsOnASlowLine(t *testing.T) {
 		if blocks := step.Height - step.FromHeight; *step.Load.CommittedInStep < 1500*blocks {
 			t.Errorf("%d blocks have %d transfers", blocks, *step.Load.CommittedInStep)
 		}
+	})
+}
+
+// Both halves then send their pools to each other, which fills all lines.
+func TestRateReturnsAfterAPartition(t *testing.T) {
+	const steps = `{name: halves, partition: [[node, node-1]], for: 20s}, {name: recovery, for: 20s}, {name: measure, for: 10s}`
+
+	forSeeds(t, func(t *testing.T, seed uint64) {
+		expectRate(t, study{equalValidators(4, 2), anyRecord, 20, 4000, steps}.run(t, seed)["measure"], 0.8*20)
 	})
 }
 

@@ -39,6 +39,9 @@ func (s speed) isFull(backlog int64) bool {
 	return s.isKnown && backlog > s.bytesWithin(gossipWindow)
 }
 
+// isClogged reports whether a link has far more than the gossip that clients may queue.
+func (s speed) isClogged(backlog int64) bool { return s.isFull(backlog / 2) }
+
 // blockRecords returns how many ids a proposal may list. The other half of the timeout is left for gossip that shares the line.
 func (s speed) blockRecords(proposeTimeout time.Duration) (limit int, isLimited bool) {
 	return max(minBlockRecords, int(s.bytesWithin(proposeTimeout/2))/idBytes), s.isKnown

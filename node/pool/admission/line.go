@@ -23,13 +23,14 @@ func (c *Controller) checkLine(records []*types.Record) error {
 	return nil
 }
 
-// ProbeLine sends waiting records to all peers again, if the line needs that to find its speed. Call it once per second.
-func (c *Controller) ProbeLine() {
+// ProbeLine sends waiting records to all peers again, if the line needs that to find its speed. Call it once per second,
+// with the most records that this node proposes.
+func (c *Controller) ProbeLine(maxRecords int) {
 	if c.Pool.Stats().Size == 0 { // an idle node does not read its links
 		return
 	}
 
-	bytes := c.Line.ProbeBytes(c.waiting())
+	bytes := c.Line.ProbeBytes(min(c.waiting(), maxRecords))
 	if bytes <= 0 {
 		return
 	}

@@ -188,7 +188,8 @@ func TestServer(t *testing.T) {
 		t.Fatal(err)
 	}
 	block := types.Hash{7}
-	s := Server{Pool: p, Links: sent, Enqueue: func(call func()) { call() }, BlockRecords: func(b types.Hash) []*types.Record {
+	line := congestion.New(p2p.NoTraffic, clock.System{}, time.Second)
+	s := Server{Pool: p, Links: sent, Line: line, Enqueue: func(call func()) { call() }, BlockRecords: func(b types.Hash) []*types.Record {
 		if b != block {
 			return nil
 		}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/posnet/posnet/node/p2p"
+	"github.com/posnet/posnet/node/p2p/congestion"
 	"github.com/posnet/posnet/node/pool"
 	"github.com/posnet/posnet/node/types"
 )
@@ -12,6 +13,7 @@ import (
 type Server struct {
 	Pool  *pool.Pool
 	Links p2p.Sender
+	Line  *congestion.Line
 	// Enqueue calls a function later on the goroutine that owns the chain.
 	Enqueue func(func())
 	// BlockRecords returns the records of a proposed or recent block, or nil. It is called on
@@ -25,6 +27,10 @@ func (s *Server) HandleRequest(from types.PublicKey, payload []byte) error {
 	if err != nil {
 		return err
 	}
+	if s.Line.IsClogged(from) { // the peer asks again, unless the backlog has its records
+		return nil
+	}
+
 	found, missing := s.Pool.Collect(r.ids)
 	records := make([]*types.Record, 0, len(found))
 	for _, one := range found {
