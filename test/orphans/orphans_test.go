@@ -180,6 +180,10 @@ func TestNoProcessIsLeft(t *testing.T) {
 				}
 				endings[ending](r)
 				r.awaitNoProcess()
+
+				if copies, _ := filepath.Glob(filepath.Join(r.dir, "posnet-programs-*")); len(copies) > 0 {
+					t.Errorf("these copies stay: %v", copies)
+				}
 			})
 		}
 	}

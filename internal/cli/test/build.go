@@ -2,6 +2,7 @@ package test
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -14,6 +15,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/basics/processgroup"
+	"github.com/posnet/posnet/internal/cli/usage"
 )
 
 const (
@@ -37,16 +39,30 @@ type build struct {
 
 func (b build) shortHash() string { return hex.EncodeToString(b.hash[:shortHashBytes]) }
 
+// findBuild returns the file that a value of the factor names, with the extension that Windows may need.
+func findBuild(value string) (string, error) {
+	path, err := usage.ExpandHome(value)
+	if err == nil {
+		path, err = filepath.Abs(path) // so that the PATH is not searched
+	}
+	if err == nil {
+		path, err = exec.LookPath(path)
+	}
+	if err != nil {
+		return "", fmt.Errorf("%w: give the path of a build of posnet, such as bin/posnet", cmp.Or(errors.Unwrap(err), err))
+	}
+
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || info.Size() > maxBuildBytes {
+		return "", fmt.Errorf("it is no file of at most %d GiB: give the path of a build of posnet", maxBuildBytes>>30)
+	}
+	return path, nil
+}
+
 // copyBuild copies a program into a new directory below parent.
-func copyBuild(path, parent string) (b build, err error) {
-	info, err := os.Stat(path)
-	switch {
-	case errors.Is(err, os.ErrNotExist):
-		return b, errors.New("there is no such file: give its path, because the PATH is not searched")
-	case err != nil:
+func copyBuild(value, parent string) (b build, err error) {
+	path, err := findBuild(value)
+	if err != nil {
 		return b, err
-	case !info.Mode().IsRegular() || info.Size() > maxBuildBytes:
-		return b, fmt.Errorf("it is no file of at most %d GiB: give the path of a build of posnet", maxBuildBytes>>30)
 	}
 
 	content, err := os.ReadFile(path)
@@ -75,15 +91,20 @@ func (b build) call(ctx context.Context, request caseRequest) (response caseResp
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = bytes.NewReader(input), &stdout, &stderr
 	cmd.WaitDelay = time.Second // a process that it has left behind can keep the pipes open
 
-	err = runInGroup(ctx, cmd)
+	stop := os.Kill // a simulation has nothing to clean up, and a changed rule may loop without end
+	if request.Processes != nil {
+		stop = os.Interrupt
+	}
+
+	err = runInGroup(ctx, cmd, stop)
 	if err == nil && (json.Unmarshal(stdout.content, &response) != nil || response.Version == "") {
 		err = errors.New("its output is no result")
 	}
 	return response, append(stderr.content, stdout.content[:min(len(stdout.content), maxLogBytes)]...), err
 }
 
-// runInGroup runs a command, and leaves none of its processes behind. The end of the context interrupts it, and kills it later.
-func runInGroup(ctx context.Context, cmd *exec.Cmd) error {
+// runInGroup runs a command, and leaves none of its processes behind. The end of the context sends it a signal, and kills it later.
+func runInGroup(ctx context.Context, cmd *exec.Cmd, stop os.Signal) error {
 	group, err := processgroup.Start(cmd)
 	if err != nil {
 		return err
@@ -97,7 +118,7 @@ func runInGroup(ctx context.Context, cmd *exec.Cmd) error {
 	case err := <-exited:
 		return err
 	case <-ctx.Done():
-		group.Signal(os.Interrupt)
+		group.Signal(stop)
 	}
 
 	select {

@@ -13,8 +13,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/basics/printable"
+	"github.com/posnet/posnet/internal/basics/processgroup"
 	"github.com/posnet/posnet/internal/basics/release"
 	"github.com/posnet/posnet/internal/cli/experiment"
 	"github.com/posnet/posnet/internal/cli/testreport"
@@ -27,8 +27,8 @@ const (
 	maxRefusalBytes   = 1000
 )
 
-// buildDriver runs an experiment with "--vary program". Each run is made wholly by its build, including the checks, so that
-// a changed rule is judged by its own copy. All else is as with the driver that it wraps.
+// buildDriver runs an experiment with "--vary program". A build runs the nodes and judges the run, so that a changed rule meets
+// its own copy. All else is as with the driver that it wraps, which also validates the manifest.
 type buildDriver struct {
 	laptopDriver
 	dir    string           // has the copies
@@ -44,6 +44,7 @@ func (s suite) runWithBuilds(ctx context.Context, place laptopDriver) ([]*testre
 	if err != nil {
 		return nil, err
 	}
+	defer processgroup.RemoveIfKilled(dir)()
 	defer os.RemoveAll(dir)
 
 	d := buildDriver{laptopDriver: place, dir: dir, builds: map[string]build{}}
@@ -107,6 +108,10 @@ func (d buildDriver) checkWithBuild(ctx context.Context, factors []experiment.Fa
 	response, log, err := d.builds[path].call(ctx, newCaseRequest(v.testCase))
 
 	switch {
+	case ctx.Err() != nil:
+		return invalidBuild(path, fmt.Errorf("it has not responded within %v: give a build of posnet", buildCheckTimeout))
+	case errors.Is(err, os.ErrPermission):
+		return invalidBuild(path, fmt.Errorf("its copy cannot run in %s: set TMPDIR to a directory that allows programs", os.TempDir()))
 	case err != nil:
 		return invalidBuild(path, fmt.Errorf("it does not respond like posnet %s (%w; it printed %.200q): build it with make posnet",
 			release.Version, err, log))
@@ -124,14 +129,12 @@ func (d buildDriver) checkWithBuild(ctx context.Context, factors []experiment.Fa
 func (d buildDriver) run(ctx context.Context, c testCase, round int, r *testreport.Run, p *testreport.Progress) error {
 	d.delegate(c, round, r, p, func(request caseRequest) {
 		response, log, err := d.builds[c.settings.program].call(ctx, request)
-
-		verdicts := []v1alpha1.Verdict{v1alpha1.VerdictPassed, v1alpha1.VerdictFailed, v1alpha1.VerdictError}
-		if err == nil && slices.Contains(verdicts, response.Status.Verdict) {
+		if err == nil && response.isResult() {
 			r.Test.Status = response.Status
 			return
 		}
 
-		err = cmp.Or(err, errors.New("its result has no verdict"))
+		err = cmp.Or(err, errors.New("its output is no result"))
 		if ctx.Err() == nil {
 			err = errors.Join(err, keepLog(r, request, log))
 		}

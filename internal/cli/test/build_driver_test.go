@@ -129,7 +129,7 @@ func TestBrokenRunOfABuildIsAnError(t *testing.T) {
 		"a":        "exec POSNET",
 		"crash":    fmt.Sprintf(whenRunning, "exit 2"),
 		"nonsense": fmt.Sprintf(whenRunning, "echo hello; exit"),
-		"empty":    fmt.Sprintf(whenRunning, `echo '{"version": "1"}'; exit`),
+		"empty":    fmt.Sprintf(whenRunning, `echo '{"version": "`+release.Version+`", "status": {"verdict": "Passed"}}'; exit`),
 	})
 
 	rows, err := simulateStudy(t, "--seed 5 --vary program=crash,nonsense,empty,a")

@@ -11,6 +11,7 @@ import (
 	"github.com/posnet/posnet/internal/basics/redact"
 	"github.com/posnet/posnet/internal/basics/shell"
 	"github.com/posnet/posnet/internal/cli/testcommand"
+	"github.com/posnet/posnet/internal/cli/usage"
 )
 
 const programName = "posnet"
@@ -42,6 +43,9 @@ func isSameProgram(a, b string) bool {
 func replayCommand(files []string, c testCase, flags []string) string {
 	program := replayProgram()
 	if path := c.settings.program; path != "" {
+		if expanded, err := usage.ExpandHome(path); err == nil { // the shell would not expand a quoted ~
+			path = expanded
+		}
 		if filepath.Base(path) == path { // the shell would search the PATH
 			path = "./" + path
 		}

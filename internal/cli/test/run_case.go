@@ -47,6 +47,18 @@ type caseResponse struct {
 	Status  v1alpha1.PosTestStatus `json:"status,omitzero"`
 }
 
+// isResult reports whether the response to a run has a verdict, and the steps that it rests on.
+func (r caseResponse) isResult() bool {
+	switch r.Status.Verdict {
+	case v1alpha1.VerdictPassed:
+		return r.Version == release.Version && len(r.Status.Steps) > 0
+	case v1alpha1.VerdictFailed, v1alpha1.VerdictError:
+		return r.Version == release.Version
+	default:
+		return false
+	}
+}
+
 func newCaseRequest(c testCase) caseRequest {
 	request := caseRequest{Test: c.test, Network: c.network, NetworkFile: c.networkFile, Snapshot: c.snapshot()}
 	if c.settings.hasLatency {

@@ -16,8 +16,8 @@ import (
 // pathFlags are the flags whose value is a path, a list of paths, or a pattern for paths.
 var pathFlags = slices.Concat(fileFlags, []string{"dir", "each", "webhook-cert-dir"})
 
-// expandHome replaces the first element of a path with the home directory, if it is "~".
-func expandHome(path string) (string, error) {
+// ExpandHome replaces the first element of a path with the home directory, if it is "~".
+func ExpandHome(path string) (string, error) {
 	if first, _, _ := strings.Cut(filepath.ToSlash(path), "/"); first != "~" {
 		return path, nil
 	}
@@ -31,7 +31,7 @@ func expandHome(path string) (string, error) {
 
 // ExpandHomeInVariable expands the path in an environment variable, for this process and its children.
 func ExpandHomeInVariable(name string) error {
-	path, err := expandHome(os.Getenv(name))
+	path, err := ExpandHome(os.Getenv(name))
 	if err != nil || path == "" {
 		return err
 	}
@@ -50,7 +50,7 @@ func expandHomeInCommands(cmd *cobra.Command) {
 	if check := cmd.Args; check != nil {
 		cmd.Args = func(cmd *cobra.Command, args []string) (err error) {
 			if i, exists := findPathArgument(cmd, args); exists {
-				if args[i], err = expandHome(args[i]); err != nil { // cobra runs the command with the same slice
+				if args[i], err = ExpandHome(args[i]); err != nil { // cobra runs the command with the same slice
 					return err
 				}
 			}
@@ -116,6 +116,6 @@ func (v pathValue) expand(text string) (string, error) {
 		start = strings.Index(text, "=") + 1
 	}
 
-	path, err := expandHome(text[start:])
+	path, err := ExpandHome(text[start:])
 	return text[:start] + path, err
 }
