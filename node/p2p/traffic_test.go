@@ -37,7 +37,8 @@ func TestBothEndsSeeALongMessage(t *testing.T) {
 		if out := a.Traffic(b.key, BulkLink); out.Backlog > 0 || out.Offered < size || out.Offered > size*101/100 {
 			t.Errorf("at the end, the sender has %+v", out)
 		}
-		if in, votes := b.Traffic(a.key, BulkLink), b.Traffic(a.key, VoteLink); in.Received != 1 || in.Arriving > 0 || votes.Arriving+votes.Received > 0 {
+		in, votes := b.Traffic(a.key, BulkLink), b.Traffic(a.key, VoteLink)
+		if in.Received != 1 || in.Arriving > 0 || votes.Arriving+votes.Received > 0 {
 			t.Errorf("at the end, the receiver has %+v, and %+v for votes", in, votes)
 		}
 	})

@@ -24,7 +24,7 @@
 // A builder rule that asks for a larger block takes precedence. The other rules need no speed:
 //
 //   - While the line is busy, the node waits before it requests missing records or the next block.
-//   - A proposal is not repeated on a link that may still carry it.
+//   - A proposal or gossip is not repeated on a link that may still carry it.
 //   - Block sync asks no further peer while responses are arriving from more than a third of the stake.
 //   - If a peer's proposal arrives slowly, the node probes its own line with as many bytes as it would propose. Otherwise,
 //     each validator would learn its speed only from a round that it has made fail.

@@ -137,6 +137,11 @@ func (l *Line) MayCarryProposal(peer types.PublicKey) bool {
 	return mayCarryProposal(l.meter(peer, p2p.VoteLink))
 }
 
+// MayCarryGossip reports whether the link to a peer may still carry the records that this node would repeat.
+func (l *Line) MayCarryGossip(peer types.PublicKey) bool {
+	return mayCarryGossip(l.meter(peer, p2p.BulkLink))
+}
+
 // IsClogged reports whether records for a peer would wait so long that it would request them again, or not need them anymore.
 func (l *Line) IsClogged(peer types.PublicKey) bool {
 	s := l.currentSpeed()

@@ -114,7 +114,10 @@ func TestFreeLineLimitsNothing(t *testing.T) {
 }
 
 func TestFaultyPeersDoNotLowerTheSpeed(t *testing.T) {
-	peers := []behavior{draining(p2p.BulkLink, 100), draining(p2p.BulkLink, 200), draining(p2p.BulkLink, 64_000), draining(p2p.BulkLink, 96_000)}
+	var peers []behavior
+	for _, bytesPerSecond := range []float64{100, 200, 64_000, 96_000} {
+		peers = append(peers, draining(p2p.BulkLink, bytesPerSecond))
+	}
 
 	watch(t, peers, func(t *testing.T, l *Line) {
 		const ids = 64_000 * 1.5 / 32

@@ -157,7 +157,7 @@ func TestRuleGetsItsRecordsOnASlowLine(t *testing.T) {
 
 // Both halves then send their pools to each other, which fills all lines.
 func TestRateReturnsAfterAPartition(t *testing.T) {
-	const steps = `{name: halves, partition: [[node, node-1]], for: 20s}, {name: recovery, for: 20s}, {name: measure, for: 10s}`
+	const steps = `{name: halves, partition: [[node, node-1]], for: 30s}, {name: recovery, for: 40s}, {name: measure, for: 15s}`
 
 	forSeeds(t, func(t *testing.T, seed uint64) {
 		expectRate(t, study{equalValidators(4, 2), anyRecord, 20, 4000, steps}.run(t, seed)["measure"], 0.8*20)

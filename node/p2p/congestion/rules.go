@@ -25,6 +25,8 @@ const (
 	waitingBlocks = 2
 	idBytes       = len(types.Hash{})
 
+	// maxRegossipBacklog is more than a fast line usually has in flight.
+	maxRegossipBacklog = 64 << 10
 	// maxVoteBacklog is more than the votes of a round take. A longer backlog probably has a proposal.
 	maxVoteBacklog = 512
 )
@@ -60,3 +62,6 @@ func unsent(gossip []*types.Record, backlog int64) []*types.Record {
 
 // mayCarryProposal reports whether a vote link is too full to repeat a proposal.
 func mayCarryProposal(votes p2p.Traffic) bool { return votes.Backlog > maxVoteBacklog }
+
+// mayCarryGossip reports whether a bulk link is too full to repeat gossip.
+func mayCarryGossip(bulk p2p.Traffic) bool { return bulk.Backlog > maxRegossipBacklog }
