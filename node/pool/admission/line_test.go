@@ -54,8 +54,8 @@ func TestFullLineRefusesOnlyNewRecordsThatCanWait(t *testing.T) {
 
 func TestSlowLineLimitsThePoolOnlyIfABlockIsDue(t *testing.T) {
 	run(t, func(t *testing.T, f *fixture) {
-		f.fillLine(2)
-		time.Sleep(time.Second)
+		f.fillLine(3)
+		time.Sleep(2 * time.Second)
 
 		const twoBlocks = 64
 		f.SetBlockDue(true)
