@@ -32,7 +32,7 @@ var ErrStopping = Unavailable.Errorf("the node is stopping: try another node")
 
 // ErrLineFull refuses records that the node could not pass on to its peers in time.
 var ErrLineFull = ResourceExhausted.Errorf(
-	"the line from this node to its peers is full: wait a moment and send this again, or use another node")
+	"the line from this node to its peers is full: in a moment, it may accept the same records, and so may another node")
 
 // Errorf returns an error of this kind. It formats like fmt.Errorf.
 func (k Kind) Errorf(format string, args ...any) error { return k.Wrap(fmt.Errorf(format, args...)) }
