@@ -49,7 +49,7 @@ func findBuild(value string) (string, error) {
 		path, err = exec.LookPath(path)
 	}
 	if err != nil {
-		return "", fmt.Errorf("%w: give the path of a build of posnet, such as bin/posnet", cmp.Or(errors.Unwrap(err), err))
+		return "", fmt.Errorf("%w: give the path of an executable build of posnet, such as bin/posnet", cmp.Or(errors.Unwrap(err), err))
 	}
 
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || info.Size() > maxBuildBytes {
