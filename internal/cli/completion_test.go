@@ -107,7 +107,9 @@ func isolate(t *testing.T) string {
 func walk(cmd *cobra.Command, path []string, visit func(*cobra.Command, []string)) {
 	visit(cmd, path)
 	for _, sub := range cmd.Commands() {
-		walk(sub, append(slices.Clone(path), sub.Name()), visit)
+		if !sub.Hidden { // only posnet itself runs it
+			walk(sub, append(slices.Clone(path), sub.Name()), visit)
+		}
 	}
 }
 

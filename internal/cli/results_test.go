@@ -30,6 +30,8 @@ func TestOnlyFormatEncodesResults(t *testing.T) {
 	encoding := regexp.MustCompile(`\bjson\.(Marshal|MarshalIndent|NewEncoder)\(`)
 	otherUses := map[string]string{
 		"test/effect.go":            "the inputs of a run, to hash them",
+		"test/build.go":             "a request to another build",
+		"test/run_case.go":          "the response to it",
 		"local/up_command.go":       "a variable for the helpers of the command",
 		"chain/proof.go":            "a file",
 		"chain/requests.go":         "a request",

@@ -15,7 +15,7 @@ import (
 
 // paired returns an experiment with a baseline and one other value, and a run for each row.
 func paired(baseline, other []Row) *Experiment {
-	e := grid(Factor{"x", []string{"old", "new"}})
+	e := grid(Factor{Name: "x", Values: []string{"old", "new"}})
 	e.HasBaseline = true
 
 	for i, rows := range [][]Row{baseline, other} {

@@ -257,7 +257,7 @@ func numbered(name string, count int) Factor {
 }
 
 func TestLinesFollowTheFirstFactor(t *testing.T) {
-	e := grid(Factor{"latency", []string{"1s", "0", "50ms"}}, numbered("b", 2), numbered("c", 2))
+	e := grid(Factor{Name: "latency", Values: []string{"1s", "0", "50ms"}}, numbered("b", 2), numbered("c", 2))
 	x := newAxis(e.Factors[0])
 	d := drawing{x: x, lines: e.seriesOf(Levels{"1"}, x)}
 
@@ -282,7 +282,7 @@ func TestAxisHasTheValuesWhereTheyFit(t *testing.T) {
 		"a," + strings.Repeat("b", 30):                  "#1,#2",
 	} {
 		var labels []string
-		for _, tick := range newAxis(Factor{"x", strings.Split(values, ",")}).ticks {
+		for _, tick := range newAxis(Factor{Name: "x", Values: strings.Split(values, ",")}).ticks {
 			labels = append(labels, tick.Label)
 		}
 		if got := strings.Join(labels, ","); got != want {
@@ -319,9 +319,9 @@ func TestEachExperimentCanBeDrawn(t *testing.T) {
 		panels, omitted int
 	}{
 		"one value":        {grid(numbered("a", 1)), 1, 0},
-		"equal durations":  {grid(Factor{"a", []string{"1s", "1000ms"}}), 1, 0},
-		"huge numbers":     {grid(Factor{"a", []string{"9007199254740990", "9007199254740991"}}), 1, 0},
-		"markup":           {grid(Factor{"<a>", []string{"x < 1 && y", "</svg>"}}), 1, 0},
+		"equal durations":  {grid(Factor{Name: "a", Values: []string{"1s", "1000ms"}}), 1, 0},
+		"huge numbers":     {grid(Factor{Name: "a", Values: []string{"9007199254740990", "9007199254740991"}}), 1, 0},
+		"markup":           {grid(Factor{Name: "<a>", Values: []string{"x < 1 && y", "</svg>"}}), 1, 0},
 		"too many lines":   {grid(numbered("a", 2), numbered("b", len(colors)+1)), 2, 0},
 		"too many panels":  {grid(numbered("a", 2), numbered("b", 1), numbered("c", maxPanels+3)), maxPanels, 3},
 		"nothing finished": {&Experiment{Factors: []Factor{numbered("a", 1)}, Combinations: []Combination{{Levels: Levels{"0"}}}}, 0, 0},

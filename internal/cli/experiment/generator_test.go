@@ -33,7 +33,7 @@ func TestASlowGeneratorSetsNoLimit(t *testing.T) {
 		"another run misses it":  {runs{committing(100)}, runs{committing(120), starved(120)}, "a | 100, but not 200"},
 		"it catches up in a run": {runs{committing(100)}, runs{starved(200)}, "a | at least 200"},
 	} {
-		e := grid(Factor{RateFactor, []string{"100", "200"}})
+		e := grid(Factor{Name: RateFactor, Values: []string{"100", "200"}})
 		e.HasRealNodes = true
 		e.Combinations[0].Runs, e.Combinations[1].Runs = tt.at100, tt.at200
 
@@ -44,7 +44,7 @@ func TestASlowGeneratorSetsNoLimit(t *testing.T) {
 }
 
 func TestTablesOmitTheNumbersOfASlowGenerator(t *testing.T) {
-	e := grid(Factor{"image", []string{"old", "new", "newest"}})
+	e := grid(Factor{Name: "image", Values: []string{"old", "new", "newest"}})
 	e.Repeats, e.HasBaseline = 2, true
 	for i, runs := range [][]Run{{committing(100), committing(100)}, {committing(90), starved(7)}, {starved(7), starved(7)}} {
 		for number := range runs {

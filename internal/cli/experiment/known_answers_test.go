@@ -225,7 +225,7 @@ func TestSustainedRatesAgreeWithAKnownCapacity(t *testing.T) {
 		q.stepEnd = q.stepStart + intervals*q.interval
 		rate := int(q.capacity * (0.5 + 1.2*random.Float64()))
 
-		e := grid(Factor{RateFactor, []string{fmt.Sprint(rate)}})
+		e := grid(Factor{Name: RateFactor, Values: []string{fmt.Sprint(rate)}})
 		e.HasRealNodes = true
 		e.Combinations[0].Runs = []Run{q.run(rate)}
 

@@ -56,7 +56,7 @@ func TestUplinkTableNamesTheMostFrequentNode(t *testing.T) {
 		return passedRun(row)
 	}
 
-	e := grid(Factor{"line", []string{"none", "equal", "slow"}})
+	e := grid(Factor{Name: "line", Values: []string{"none", "equal", "slow"}})
 	e.Combinations[0].Runs = []Run{passedRun(measured("a", 50, nil))}
 	e.Combinations[1].Runs = []Run{run("ann", 30), run("bob", 10), run("bob", 20)}
 	e.Combinations[2].Runs = []Run{run("eve", 90)}

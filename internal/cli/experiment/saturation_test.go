@@ -39,7 +39,7 @@ func TestHighestSustainedRate(t *testing.T) {
 		"a step is cut short":     {runs{low}, runs{middle}, runs{cutShort}, []string{"a | at least 200"}},
 		"the step has faults":     {runs{faulty}, runs{middle}, runs{high}, nil},
 	} {
-		e := grid(Factor{RateFactor, []string{"4e2", "100", "2_00"}})
+		e := grid(Factor{Name: RateFactor, Values: []string{"4e2", "100", "2_00"}})
 		e.Combinations[0].Runs, e.Combinations[1].Runs, e.Combinations[2].Runs = tt.at400, tt.at100, tt.at200
 		if got := cellsOf(e.SustainedRates()); len(got) > 0 || len(e.SaturationPanels()) > 0 {
 			t.Errorf("%s: in the simulator, got %q", name, got)
@@ -59,7 +59,7 @@ func TestHighestSustainedRate(t *testing.T) {
 }
 
 func TestEachOtherSettingHasItsSustainedRate(t *testing.T) {
-	e := grid(Factor{"image", []string{"old", "new"}}, Factor{RateFactor, []string{"100", "200"}})
+	e := grid(Factor{Name: "image", Values: []string{"old", "new"}}, Factor{Name: RateFactor, Values: []string{"100", "200"}})
 	e.HasRealNodes = true
 	for i, perSecond := range []float64{100, 200, 100, 150} {
 		e.Combinations[i].Runs = []Run{committing(perSecond)}

@@ -40,6 +40,7 @@ sessions:
       - {run: posnet manual api, prints: merge}
       - {run: posnet manual lab, prints: prev_hash}
       - {run: posnet manual lab2, prints: --peers}
+      - {run: posnet manual change-rule, prints: --vary program}
       - {run: posnet manual experiments, prints: --vary}
       - {run: posnet manual cluster-experiments, prints: temporary network}
       - {run: posnet manual test-your-app, prints: --advance}
