@@ -12,9 +12,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/posnet/posnet/api/v1alpha1"
 	"github.com/posnet/posnet/internal/basics/release"
 	"github.com/posnet/posnet/internal/cli/experiment"
 	"github.com/posnet/posnet/internal/cli/usage"
+	"github.com/posnet/posnet/internal/manifest"
+	"github.com/posnet/posnet/node/genesis"
 )
 
 // TestMain lets this program stand for a build of posnet.
@@ -151,5 +154,34 @@ func TestBrokenRunOfABuildIsAnError(t *testing.T) {
 		if row.RunVerdict != "Error" || !bytes.Contains(log, []byte("evidence")) || !isReplayed {
 			t.Errorf("%s has %+v, and the log %q", program, row, log)
 		}
+	}
+}
+
+func TestFailureOfABuildIsAResult(t *testing.T) {
+	writeBuilds(t, map[string]string{"a": "exec POSNET", "b": "exec POSNET # other"})
+
+	rows, _ := simulateStudy(t, "--vary steps.calm.after=false,height<0 --vary program=a,b")
+	if len(rows) != 4 || rows[0].ProgramHash == rows[1].ProgramHash || rows[0].ProgramHash != rows[2].ProgramHash {
+		t.Fatalf("the rows are %+v", rows)
+	}
+	for _, row := range rows {
+		if row.RunVerdict != v1alpha1.VerdictFailed {
+			t.Errorf("a failed run has %+v", row)
+		}
+	}
+}
+
+func TestBuildGetsTheSnapshot(t *testing.T) {
+	snapshot := &genesis.Snapshot{Origin: genesis.Origin{Snapshot: "saved", Height: 7}}
+	c := testCase{network: &v1alpha1.PosNetwork{}, snapshots: manifest.Snapshots{"saved": snapshot}}
+	c.network.Spec.Ledger.Snapshot = "saved"
+
+	var received caseRequest
+	text, err := json.Marshal(newCaseRequest(c))
+	if err == nil {
+		err = json.Unmarshal(text, &received)
+	}
+	if err != nil || !reflect.DeepEqual(received.testCase().snapshot(), snapshot) {
+		t.Errorf("%s gives %+v: %v", text, received.Snapshot, err)
 	}
 }

@@ -209,15 +209,20 @@ func (d *driver) finish(r *transfers.Request, err error) {
 		return
 	}
 
-	result := transfers.Invalid
-	if rejection, ok := errors.AsType[*client.Error](err); !ok {
-		result = transfers.Unreachable
-	} else if rejection.Reason == message.ReasonLineFull {
-		result = transfers.LineFull
-	} else if rejection.IsTemporary() {
-		result = transfers.Overloaded
+	d.update(func(now time.Time) { d.Schedule.Finish(r, resultOf(err), err, now) })
+}
+
+func resultOf(err error) transfers.Result {
+	switch rejection, isRejection := errors.AsType[*client.Error](err); {
+	case !isRejection:
+		return transfers.Unreachable
+	case rejection.Reason == message.ReasonLineFull:
+		return transfers.LineFull
+	case rejection.IsTemporary():
+		return transfers.Overloaded
+	default:
+		return transfers.Invalid
 	}
-	d.update(func(now time.Time) { d.Schedule.Finish(r, result, err, now) })
 }
 
 func encode(r *transfers.Request) ([]json.RawMessage, error) {

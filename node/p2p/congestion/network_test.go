@@ -86,9 +86,9 @@ func TestOverloadSlowsTheChain(t *testing.T) {
 		longestPause                    time.Duration
 		overloads                       []float64
 	}{
-		{4, 2, 4000, 74, 0.9, 4 * time.Second, []float64{1.25, 2, 5}},
+		{4, 2, 4000, 74, 0.9, 4 * time.Second, suitetest.ByTier(t, []float64{1.25, 5}, []float64{1.25, 2, 5})},
 		{7, 1, 1000, 97, 0.9, 4 * time.Second, suitetest.ByTier(t, nil, []float64{1.25, 2, 5})},
-		{10, 1, 0, 232, 0.5, 12 * time.Second, suitetest.ByTier(t, []float64{2}, []float64{1.25, 2, 5})},
+		{10, 1, 0, 232, 0.5, 12 * time.Second, suitetest.ByTier(t, []float64{1.25}, []float64{1.25, 2, 5})},
 	} {
 		for _, overload := range c.overloads {
 			t.Run(fmt.Sprintf("%d validators at %v", c.validators, overload), func(t *testing.T) {
@@ -97,7 +97,7 @@ func TestOverloadSlowsTheChain(t *testing.T) {
 
 					expectRate(t, steps["measure"], c.share*c.capacity)
 					for _, step := range steps {
-						if step.MaxBlockTime.Duration > c.longestPause || step.FailedRounds > suitetest.ByTier[int64](t, 1, 4) {
+						if step.MaxBlockTime.Duration > c.longestPause || step.FailedRounds > suitetest.ByTier[int64](t, 0, 4) {
 							t.Errorf("step %s has a pause of %v, and %d failed rounds", step.Name, step.MaxBlockTime, step.FailedRounds)
 						}
 					}
