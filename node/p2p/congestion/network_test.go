@@ -182,3 +182,14 @@ func TestThroughputReturns(t *testing.T) {
 		})
 	}
 }
+
+// Without probes, each validator would find its speed only in a round that it makes fail.
+func TestOneSlowProposalWarnsAllValidators(t *testing.T) {
+	forSeeds(t, func(t *testing.T, seed uint64) {
+		steps := study{equalValidators(14, 1), anyRecord, 230, 0, "{name: measure, for: 10s}"}.run(t, seed)
+
+		if failed := steps["warm-up"].FailedRounds + steps["measure"].FailedRounds; failed > suitetest.ByTier[int64](t, 0, 2) {
+			t.Errorf("%d rounds have failed", failed)
+		}
+	})
+}
