@@ -37,6 +37,7 @@ var searches = []search{
 	{part: part{"random-visitor", []string{"test/page"}}, seeds: 6, binaryArgs: []string{"-rounds=4"}},
 	{part: part{"simnet", []string{"internal/simnet", "internal/testkits/scenarios"}}, seeds: 20, failsByChance: true},
 	{part: part{"figures", []string{"test/figures"}}, seeds: 30, failsByChance: true},
+	{part: part{"full-lines", []string{"test/fullline"}}, seeds: 3, failsByChance: true},
 	{part: part{"shrink", []string{"internal/cli/shrink"}}, seeds: 8, failsByChance: true},
 	{part: part{"lab-checks", []string{"test/lab", "internal/cli/lab/..."}}, seeds: 3, failsByChance: true},
 	{part: part{"units", []string{"..."}}, seeds: 100},

@@ -1,4 +1,5 @@
-package congestion_test
+// Package fullline_test overloads simulated networks with slow lines, to test the rules of node/p2p/congestion together.
+package fullline_test
 
 import (
 	"fmt"
