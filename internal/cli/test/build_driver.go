@@ -45,7 +45,7 @@ func (s suite) runWithBuilds(ctx context.Context, place laptopDriver) ([]*testre
 		return nil, err
 	}
 	defer processgroup.RemoveIfKilled(dir)()
-	defer os.RemoveAll(dir)
+	defer func() { _ = os.RemoveAll(dir) }() // the results matter more than a copy that stays
 
 	d := buildDriver{laptopDriver: place, dir: dir, builds: map[string]build{}}
 	factor, _ := s.design.factor(programFactor)
