@@ -28,10 +28,11 @@ func TestCluster(t *testing.T) {
 	w.run(t, "nodeport", testNodePort)
 	w.run(t, "fork", testFork)
 	w.withNamespace(t, "studies").run(t, "experiment", testExperiment)
-	w.withNamespace(t, "team").run(t, "helm", testHelm)
 
-	// These run the samples of network tests, whose steps wait for minutes and have deadlines in real time.
+	// These run the samples for Helm and of network tests, whose steps wait for minutes and have deadlines in real time.
 	if !testing.Short() {
+		w.withNamespace(t, "team").run(t, "helm", testHelm)
+
 		samples := w.withNamespace(t, "samples")
 		samples.run(t, "tests", testNetworkTests)
 		samples.run(t, "penalties", testPenalties)

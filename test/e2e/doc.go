@@ -4,7 +4,7 @@
 //
 // KIND_NODE_IMAGE selects the node image. E2E_KEEP=1 keeps the cluster (posnet-e2e) and prints the
 // path of its kubeconfig. -run 'TestCluster/(install|rollout)' selects tests; install is always
-// required. -short, or "make e2e SHORT=1", omits the samples of network tests.
+// required. -short, or "make e2e SHORT=1", omits the samples for Helm and of network tests.
 //
 // -run TestCluster/upgrade -upgrade-from f1d728b tests the upgrade from that release instead of the newest one.
 //
