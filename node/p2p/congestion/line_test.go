@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/posnet/posnet/internal/basics/clock"
+	_ "github.com/posnet/posnet/internal/testkits/suitetest" // isolates the tests from the host
 	"github.com/posnet/posnet/internal/testkits/testchain"
 	"github.com/posnet/posnet/node/p2p"
 	"github.com/posnet/posnet/node/types"
