@@ -107,6 +107,8 @@ func TestFetchAsksPeersInTurn(t *testing.T) {
 		if err := f.Fetch(p, []types.Hash{r.ID()}); err != nil || len(f.sent.to) != 1 {
 			t.Errorf("%d requests are sent before the timeout: %v", len(f.sent.to), err)
 		}
+		f.Records(p.Block()) // its lock orders the reads above before the timers
+
 		time.Sleep(time.Minute)
 		synctest.Wait()
 		if len(f.sent.to) != maxRequests || f.sent.to[0] != peer("b") {
