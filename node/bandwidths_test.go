@@ -92,7 +92,7 @@ func TestNodeWithAFullLineRefusesClients(t *testing.T) {
 		if err == nil {
 			nonce += 40
 		}
-		time.Sleep(100 * time.Millisecond)
+		time.Sleep(100 * time.Millisecond) // faster requests could fill the queue of the link before it lags
 		return fmt.Errorf("after %d records, the result is %w", nonce, err)
 	})
 }

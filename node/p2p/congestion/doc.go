@@ -7,7 +7,8 @@
 //
 // A link lags if bytes have waited for half a second although it kept sending. What it has sent meanwhile is its pace.
 // The line has a speed once validators with more than a third of the stake have a pace. One of them is honest, so slow
-// or faulty peers with less stake cannot make a line seem slower than it is. Without one, the node limits nothing.
+// or faulty peers with less stake cannot make a line seem slower than it is.
+// Without a speed, the node refuses no client and shrinks no block.
 //
 // The line is busy while the links to that much stake have lagged lately, or are in the middle of a message from their peer.
 //

@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	// lagTime is how long bytes must wait until a link lags. No distance on earth explains that.
+	// lagTime is how long bytes must wait until a link lags. It exceeds the round trip of any terrestrial line.
 	lagTime = 500 * time.Millisecond
 	// packetBytes may wait without a lag: a peer can delay its acknowledgment, and a single packet can be lost.
 	packetBytes = 1500
