@@ -88,7 +88,7 @@ func (s subject) queries(network *message.Status) []query {
 		{
 			op: message.OpValidators, args: arguments{"height": s.height},
 			local: "validators.stake validators.online validators.height validators.voteHeight " +
-				"validators.drawn validators.won validators.missed validators.guests",
+				"validators.drawn validators.won validators.missed validators.guests validators.region validators.bitsPerSecond",
 		},
 		{op: message.OpEvents, args: arguments{"from": s.height, "to": s.height, "limit": maxComparedItems}, local: "index next"},
 	}

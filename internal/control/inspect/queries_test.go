@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -297,6 +298,23 @@ func TestContradictions(t *testing.T) {
 
 		if _, got := c.compareAll(); (got == "") != (tt.want == "") || !strings.Contains(got, tt.want) {
 			t.Errorf("%s: got %q, want %q", name, got, tt.want)
+		}
+	}
+}
+
+// Nodes learn of an edit at different times. A new field fails this test until it is either local or listed here.
+func TestOnlyValidatorFieldsOfTheChainAreCompared(t *testing.T) {
+	ofChain := []string{"name", "key", "vrfKey", "effectiveStake", "drawFrom"}
+
+	for field := range reflect.TypeFor[message.Validator]().Fields() {
+		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
+
+		c := newComparedNetwork(4)
+		c.setResult(message.OpValidators, object{"validators": []object{{name: 1}}})
+		c.all[2].results[message.OpValidators] = object{"validators": []object{{name: 2}}}
+
+		if _, got := c.compareAll(); (got != "") != slices.Contains(ofChain, name) {
+			t.Errorf("%s: the contradiction is %q", name, got)
 		}
 	}
 }
