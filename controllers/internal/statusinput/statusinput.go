@@ -149,10 +149,11 @@ func validatorIssues(s *state.Observed, d *state.Desired) []conditions.Issue {
 
 // allBlockers returns what prevents the network from matching its spec.
 func allBlockers(s *state.Observed, d *state.Desired, out *state.Outcome) []conditions.Issue {
-	blockers := slices.Clone(out.Blockers)
-	if out.IsTryingImage { // the reset repairs the old chain, and a stall would make its command or deployment fail
-		return blockers
+	if out.IsResetDue { // it repairs the old chain, and a stall would make its command or deployment fail
+		return nil
 	}
+
+	blockers := slices.Clone(out.Blockers)
 	if s.Keys.Genesis == nil { // then no object can change
 		blockers = append(blockers, s.KeyIssues(d)...)
 	}

@@ -244,7 +244,16 @@ func TestResetRepairs(t *testing.T) {
 
 			c.reconciler.Settings.ReplaceOnDrain = false
 			c.requestReset()
-			c.wantNewChain(c.chainObjects())
+			old, status := c.chainObjects(), c.network().Status
+			c.reconcile()
+
+			// The commit is lost, so the reset begins again. A stall would make its command or deployment fail meanwhile.
+			update(c, alpha.Name, &v1alpha1.PosNetwork{}, func(n *v1alpha1.PosNetwork) { n.Status = status })
+			c.reconcile()
+			c.wantResetState(v1alpha1.ResetWaiting)
+			c.wantNotStalled()
+
+			c.wantNewChain(old)
 			if left := c.network().Annotations; left[v1alpha1.AnnotationFaults]+left[v1alpha1.AnnotationAcknowledgedDivergence] != "" {
 				t.Errorf("the new chain has %v", left)
 			}
