@@ -26,14 +26,14 @@ export const Heading = ({ title, lead, facts, children }) => html`
   </div>`;
 
 /**
- * A link to a neighboring page. Without one it keeps its room, so that no other link moves under the pointer.
+ * A link to a neighboring page. Without one it stays as a disabled link, so that it keeps its room and the focus.
  * @param {string} sign
  * @param {string} label
  * @param {string | false} route
  */
-const step = (sign, label, route) => route
-  ? html`<a href="#/${route}" aria-label=${label}>${sign}</a>`
-  : html`<span role="link" aria-disabled="true" aria-label=${label}>${sign}</span>`;
+const step = (sign, label, route) => html`
+  <a href=${route ? `#/${route}` : location.hash} aria-label=${label} aria-disabled=${!route}
+    tabindex=${route ? 0 : -1}>${sign}</a>`;
 
 /**
  * Links to the same view of the previous and the next block.
@@ -70,7 +70,7 @@ export function Pager({ route, requested, offset, total }) {
   const link = (to, sign) => step(sign, t("pageNumber", { n: to }), to !== page && `${route}/${to}`);
 
   return last > 1 && html`
-    <p class="facts">
+    <p class="facts pages">
       <span>${t("of", { value: range, total: number(total) })}</span>
       <span class="steps" data-paging>
         ${link(1, "«")}${link(Math.max(page - 1, 1), "‹")}${link(Math.min(page + 1, last), "›")}${link(last, "»")}

@@ -1,0 +1,108 @@
+package page_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/posnet/posnet/internal/testkits/testchain"
+	"github.com/posnet/posnet/node/types"
+)
+
+// focusOn gives the focus to the control with a text, and returns its center.
+func (p *tab) focusOn(control string) point {
+	p.t.Helper()
+
+	at := p.locate(control)
+	p.must(named(control)+".focus()", nil)
+
+	return at
+}
+
+// assertStays checks that a control has the focus, and is still in its place.
+func (p *tab) assertStays(control string, at point) {
+	p.t.Helper()
+
+	p.assert(control+" has the focus", fmt.Sprintf("document.activeElement.textContent.trim() === %q", control))
+	p.assert(control+" is in its place", fmt.Sprintf("document.elementFromPoint(%f, %f) === document.activeElement", at.X, at.Y))
+
+	if p.t.Failed() { // the next key would go to another control
+		p.t.FailNow()
+	}
+}
+
+func TestEnterTurnsOnePageAfterAnother(t *testing.T) {
+	t.Parallel()
+
+	const rows = 4 * pageSize
+
+	c := testchain.New(testchain.Genesis(map[string]uint64{"alice": 1}, "ann"))
+	var transfers []*types.Record
+	for range rows {
+		transfers = append(transfers, c.Transfer("ann", "cat", 1))
+	}
+	c.Add(transfers...)
+
+	p := newTab(t)
+	p.setViewport(320, 844)
+	p.open("http://" + serveChain(t, c, 1) + "/#/pool")
+	p.awaitText("No records")
+	p.must(fmt.Sprintf(`
+		const node = await (await import("./client.js")).connect();
+		for (let amount = 1; amount <= %d; amount++) await node.mint("dev1", amount);`, rows), nil)
+
+	awaitPage := func(n int) { p.awaitText(fmt.Sprintf(`\b%d–%d of %d`, (n-1)*pageSize+1, n*pageSize, rows)) }
+
+	for _, route := range []string{"pool/1", "block/1", "change/1"} {
+		p.visit("%s", route)
+		awaitPage(1)
+
+		next := p.focusOn("›")
+		for page := 2; page <= 4; page++ {
+			p.pressAfter(gestureGap, "Enter")
+			awaitPage(page)
+			p.assertStays("›", next)
+		}
+
+		p.pressAfter(gestureGap, "Enter")
+		p.assert("the last page of "+route+" stays", `location.hash.endsWith("/4")`)
+		p.assertEnd("›", next)
+
+		previous := p.focusOn("‹")
+		for page := 3; page >= 1; page-- {
+			p.pressAfter(gestureGap, "Enter")
+			awaitPage(page)
+			p.assertStays("‹", previous)
+		}
+	}
+}
+
+func TestPagerStaysWhenItsNumbersGrow(t *testing.T) {
+	t.Parallel()
+
+	p := newTab(t)
+	p.setViewport(320, 844)
+	p.open("http://" + serveChain(t, explorerChain(), 1) + "/#/block/3")
+	p.awaitText("1–25 of 1,200")
+
+	last := p.focusOn("»")
+	p.pressAfter(gestureGap, "Enter")
+	p.awaitText("1,176–1,200 of 1,200")
+	p.assertStays("»", last)
+}
+
+func TestEnterTurnsThePagesOfAGrowingList(t *testing.T) {
+	t.Parallel()
+
+	p, c := newTab(t), newListedChain(t, 80)
+	p.open(c.proxy.url + "#/blocks")
+
+	blocks, _, _ := c.links()
+	p.awaitRows(blocks[:25])
+
+	older := p.focusOn("Older")
+	for _, rows := range [][]string{blocks[25:50], blocks[50:75]} {
+		p.pressAfter(gestureGap, "Enter")
+		p.awaitRows(rows)
+		p.assertStays("Older", older)
+	}
+}
