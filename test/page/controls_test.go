@@ -106,3 +106,88 @@ func TestEnterTurnsThePagesOfAGrowingList(t *testing.T) {
 		p.assertStays("Older", older)
 	}
 }
+
+// viewsWithArrows maps each view to a text that it shows once its block has loaded.
+var viewsWithArrows = map[string]string{"block": "Signed by", "draw": "Recomputed", "change": "with records"}
+
+// dropHashChanges hides the event hashchange from the page while isBusy is set. A busy browser handles input first.
+const dropHashChanges = `addEventListener("hashchange", (event) => window.isBusy && event.stopImmediatePropagation())`
+
+// openEmptyBlocks shows a chain of 12 empty blocks on a narrow phone, where the facts next to the arrows wrap.
+func openEmptyBlocks(t *testing.T) *tab {
+	t.Helper()
+
+	c := testchain.New(testchain.Genesis(map[string]uint64{"alice": 1}))
+	c.AddUntil(12)
+
+	p := newTab(t)
+	p.setViewport(320, 600)
+	p.call("Page.addScriptToEvaluateOnNewDocument", map[string]any{"source": dropHashChanges}, nil)
+	p.open("http://" + serveChain(t, c, 1) + "/")
+	p.awaitText(`Height\s+12\s`)
+
+	return p
+}
+
+// awaitBlock waits until a view has loaded the block of a height.
+func (p *tab) awaitBlock(view string, height int) {
+	p.t.Helper()
+	p.awaitText(fmt.Sprintf(`Block %d\b.*%s`, height, viewsWithArrows[view]))
+}
+
+func TestArrowsCountQuickClicks(t *testing.T) {
+	t.Parallel()
+
+	p := openEmptyBlocks(t)
+	for view := range viewsWithArrows {
+		p.visit("%s/2", view)
+		p.awaitBlock(view, 2)
+		next := p.locate("→")
+
+		// All clicks come before the event hashchange, and before the next block has loaded.
+		p.must("window.isBusy = true", nil)
+		p.holdRequests(`"op":"(?!status|ping)`)
+		p.singleClick(next)
+		for range 4 {
+			p.secondClick(next)
+		}
+		p.assert("five clicks advance "+view+" by five blocks", fmt.Sprintf(`location.hash === "#/%s/7"`, view))
+
+		p.must(`window.isBusy = false; dispatchEvent(new HashChangeEvent("hashchange"))`, nil)
+		if t.Failed() {
+			return
+		}
+
+		// The block arrives while the button of the mouse is down.
+		p.slowClick(next, func() {
+			p.releaseRequests()
+			p.awaitBlock(view, 7)
+		})
+		p.awaitBlock(view, 8)
+	}
+}
+
+func TestArrowsKeepTheFocus(t *testing.T) {
+	t.Parallel()
+
+	p := openEmptyBlocks(t)
+	for view := range viewsWithArrows {
+		p.visit("%s/10", view)
+		p.awaitBlock(view, 10)
+		p.must("scrollTo(0, 40)", nil)
+
+		next := p.focusOn("→")
+		for _, height := range []int{11, 12, 12} {
+			p.pressAfter(gestureGap, "Enter")
+			p.awaitBlock(view, height)
+			p.assertStays("→", next)
+		}
+	}
+
+	// Any other link to a block opens it at its top.
+	p.visit("block/5")
+	p.focusOn("Block 4")
+	p.pressAfter(gestureGap, "Enter")
+	p.awaitBlock("block", 4)
+	p.assertFocus("the link to the parent", "main")
+}

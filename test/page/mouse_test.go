@@ -54,11 +54,26 @@ func (p *tab) secondClick(at point) {
 	p.sendClick(at, 2)
 }
 
+// slowClick is a click during which the page can change.
+func (p *tab) slowClick(at point, whilePressed func()) {
+	p.t.Helper()
+
+	p.clickedAt = p.clickedAt.Add(gestureGap)
+	p.sendMouse(at, 1, "mouseMoved", "mousePressed")
+	whilePressed()
+	p.sendMouse(at, 1, "mouseReleased")
+}
+
 func (p *tab) sendClick(at point, count int) {
+	p.t.Helper()
+	p.sendMouse(at, count, "mouseMoved", "mousePressed", "mouseReleased")
+}
+
+func (p *tab) sendMouse(at point, count int, kinds ...string) {
 	p.t.Helper()
 
 	seconds := float64(p.clickedAt.UnixMicro()) / 1e6
-	for _, kind := range []string{"mouseMoved", "mousePressed", "mouseReleased"} {
+	for _, kind := range kinds {
 		event := map[string]any{"type": kind, "x": at.X, "y": at.Y, "timestamp": seconds}
 		if kind != "mouseMoved" {
 			event["button"] = "left"

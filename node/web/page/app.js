@@ -18,6 +18,7 @@ import { Block } from "./block.js";
 import { Blocks } from "./blocks.js";
 import { ChangeBlock } from "./change.js";
 import { Draw } from "./draw.js";
+import { Neighbors } from "./layout.js";
 import { splitFragment } from "./pager.js";
 import { Pool } from "./pool.js";
 import { RecordView } from "./record.js";
@@ -68,20 +69,41 @@ function readPath() {
   }
 }
 
+/** A list keeps its height, because a shorter page would scroll its controls away from the pointer. */
+function keepHeight(isSameList) {
+  const main = document.querySelector("main");
+  main.style.minHeight = isSameList ? `${main.offsetHeight}px` : "";
+}
+
 const path = signal(readPath());
 addEventListener("hashchange", () => {
   const [view, id] = path.value;
   path.value = readPath();
 
-  // A list keeps its height, because a shorter page would scroll its controls away from the pointer.
-  const main = document.querySelector("main");
   const isSameList = view === path.value[0] && id === path.value[1];
-  main.style.minHeight = isSameList ? `${main.offsetHeight}px` : "";
+  keepHeight(isSameList);
   if (isSameList) return;
 
   scrollTo(0, 0);
-  main.focus({ preventScroll: true });
+  document.querySelector("main").focus({ preventScroll: true });
 });
+
+/**
+ * Follows a paging link at once, because the next click can come before the event hashchange.
+ * That event then finds the same list, so the focus and the scroll position stay.
+ */
+function turnPage(event) {
+  const link = event.target.closest("[data-paging] a");
+  const opensElsewhere = event.ctrlKey || event.metaKey || event.shiftKey;
+  if (!link || opensElsewhere) return;
+
+  event.preventDefault();
+  if (link.matches("[aria-disabled=true]")) return;
+
+  location.hash = link.hash;
+  keepHeight(true);
+  path.value = readPath();
+}
 
 /** Moves the focus. The fragment stays, which names the view. */
 function skip(event) {
@@ -108,11 +130,16 @@ function Navigation({ view, fragment }) {
 
 function Page() {
   const [view, id, page] = path.value;
+
+  // Each block gets a new view. The arrows are outside of it, so that they keep the focus and a click in progress.
+  const hasArrows = status.value && viewsOfAHeight.includes(view);
+
   return html`
     <${Navigation} view=${view} fragment=${location.hash} />
     <${Banners} view=${view} />
     <${RetryNotice} />
-    <main id="main" tabindex="-1">
+    <main id="main" tabindex="-1" onClick=${turnPage}>
+      ${hasArrows && html`<${Neighbors} view=${view} height=${Number(id)} />`}
       ${status.value && html`<${views[view]} key="${historyId.value}/${view}/${id}" view=${view} id=${id} page=${page} />`}
     </main>`;
 }

@@ -1,5 +1,5 @@
 // One block: its verified header, its signers, its records and its rounds.
-import { Facts, Heading, Neighbors, Pager, blockLink, dateAndTime, offsetOf, pageSize } from "./layout.js";
+import { Facts, Heading, Pager, blockLink, dateAndTime, offsetOf, pageSize } from "./layout.js";
 import { status } from "./live.js";
 import { RecordTable } from "./records.js";
 import { RoundsCard } from "./rounds.js";
@@ -29,9 +29,7 @@ export function Block({ id, page }) {
   const { data, error } = useNode((client) => client.verifyBlock(height));
 
   return html`
-    <${Heading} title=${t("block", { height: number(height) })} facts=${data ? blockFacts(data.header) : []}>
-      <${Neighbors} view="block" height=${height} />
-    <//>
+    <${Heading} title=${t("block", { height: number(height) })} facts=${data ? blockFacts(data.header) : []} />
     ${!data ? html`<${Pending} error=${error} />` : html`
       <div class="columns"><${Details} ...${data} /><${Signers} ...${data} /></div>
       <${Records} height=${height} total=${data.header.records - firstCounted()} page=${page} />

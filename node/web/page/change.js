@@ -4,7 +4,7 @@ import {
   VerificationError, certifiedStake, headerHash, isQuorum, pathRoot, recordId, recordSignBytes, verifySignature,
 } from "./client.js";
 import { firstCounted, loadRecords } from "./block.js";
-import { Heading, Neighbors, Pager, blockLink, offsetOf } from "./layout.js";
+import { Heading, Pager, blockLink, offsetOf } from "./layout.js";
 import { head } from "./live.js";
 import { short } from "./shortids.js";
 import { number, t } from "./text.js";
@@ -43,9 +43,7 @@ export function ChangeBlock({ id, page }) {
   }, page);
 
   return html`
-    <${Heading} title=${t("changeBlock")} lead=${t("changeLead")} facts=${[blockLink(height)]}>
-      <${Neighbors} view="change" height=${height} />
-    <//>
+    <${Heading} title=${t("changeBlock")} lead=${t("changeLead")} facts=${[blockLink(height)]} />
     ${!data ? html`<${Pending} error=${error} />` : html`
       <${Pager} route="change/${height}" requested=${page} offset=${data.offset} total=${data.total} />
       ${data.records.length > 0

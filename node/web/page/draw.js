@@ -1,7 +1,7 @@
 // The draw of a block, repeated in the browser.
 import { SkippedSets, blockFacts } from "./block.js";
 import { draw } from "./client.js";
-import { Heading, Neighbors, blockLink } from "./layout.js";
+import { Heading, blockLink } from "./layout.js";
 import { guestName } from "./names.js";
 import { useRounds } from "./rounds.js";
 import { RoundSentence, heightSummary } from "./roundtext.js";
@@ -20,15 +20,14 @@ export function Draw({ id }) {
   const height = Number(id);
   const { data, error } = useNode((client) => client.verifyDraw(height));
   const { data: seen } = useRounds(height);
-  const neighbors = html`<${Neighbors} view="draw" height=${height} />`;
 
   if (!data) {
     return html`
-      <${Heading} title=${t("draw")} facts=${[blockLink(height)]}>${neighbors}<//>
+      <${Heading} title=${t("draw")} facts=${[blockLink(height)]} />
       <${Pending} error=${error} />`;
   }
 
-  if (data.participantsUnknown) return html`<${UnknownParticipants} ...${data}>${neighbors}<//>`;
+  if (data.participantsUnknown) return html`<${UnknownParticipants} ...${data} />`;
 
   const { header, participants, order, stake } = data;
   const names = Object.fromEntries(participants.map((p) => [p.key, p.host ? guestName(p.key) : clean(p.name)]));
@@ -38,7 +37,7 @@ export function Draw({ id }) {
   return html`
     <${Heading} title=${t("whyWon", { name: names[last.key], height: number(height) })}
       lead=${t(hasGuests ? "whyWonLeadGuests" : "whyWonLead")}
-      facts=${[blockLink(height), ...blockFacts(header)]}>${neighbors}<//>
+      facts=${[blockLink(height), ...blockFacts(header)]} />
     <${Steps} height=${height} seed=${data.seed} place=${last} name=${names[last.key]} />
     <${Card}>
       <${EarlierRounds} ...${data} seen=${seen} names=${names} />
@@ -91,16 +90,16 @@ function Agreement({ seen, height }) {
 
 /**
  * A backfilled draw with guests cannot be repeated.
- * @param {VerifiedDraw & {children: unknown}} props
+ * @param {VerifiedDraw} props
  */
-function UnknownParticipants({ header, set, seed, stake, skippedSets, children }) {
+function UnknownParticipants({ header, set, seed, stake, skippedSets }) {
   const { height, winner, proposer } = header;
   const isGuest = winner !== proposer;
   const name = isGuest ? guestName(winner) : clean(set.find((v) => v.key === winner)?.name ?? "");
 
   return html`
     <${Heading} title=${t("wonBy", { name, height: number(height) })}
-      facts=${[blockLink(height), ...blockFacts(header)]}>${children}<//>
+      facts=${[blockLink(height), ...blockFacts(header)]} />
     <div class="halves">
       <${Card} title=${t("seed")} lead=${seedOrigin(height)}><p><${Copy} text=${seed} /></p><//>
       <${Card} title=${t("winner")}>
