@@ -2,6 +2,7 @@ package page_test
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/posnet/posnet/internal/testkits/testchain"
@@ -190,4 +191,32 @@ func TestArrowsKeepTheFocus(t *testing.T) {
 	p.pressAfter(gestureGap, "Enter")
 	p.awaitBlock("block", 4)
 	p.assertFocus("the link to the parent", "main")
+}
+
+func TestCopyingOverPlainHTTPKeepsTheFocus(t *testing.T) {
+	t.Parallel()
+
+	p, n := openSample(t, "single")
+	n.MintUntil(1)
+
+	node := n.Nodes[0]
+	node.Stop()
+	node.Config.AllowedHosts = devices
+	node.Start()
+
+	p.open("http://" + strings.Replace(node.Addresses().API, "127.0.0.1", devices[1], 1) + "/#/block/1")
+	p.awaitText("Signed by")
+	p.assert("the page is no secure context", "!isSecureContext")
+
+	p.must(`
+		window.hashes = document.querySelectorAll(".labeled .copy");
+		window.hash = hashes[0].querySelector("code").textContent;
+		addEventListener("copy", (event) => (window.copied = event.target.value));
+		hashes[0].focus();`, nil)
+	p.pressAfter(gestureGap, "Enter")
+	p.await("the hash is copied", "window.copied === hash")
+	p.assert("the hash has the focus", "document.activeElement === hashes[0]")
+
+	p.press("Tab")
+	p.assert("Tab leads to the next hash", "document.activeElement === hashes[1]")
 }

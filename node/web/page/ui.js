@@ -280,11 +280,14 @@ export const Hash = ({ text }) => html`
 /** Copies a text. Over plain http the clipboard API does not exist. */
 async function copyText(text) {
   if (navigator.clipboard) return navigator.clipboard.writeText(text);
+
+  const focused = document.activeElement;
   const area = Object.assign(document.createElement("textarea"), { value: text });
   document.body.append(area);
   area.select();
   document.execCommand("copy");
   area.remove();
+  focused.focus({ preventScroll: true });
 }
 
 export function download(name, text, type = "application/json") {
