@@ -220,3 +220,58 @@ func TestCopyingOverPlainHTTPKeepsTheFocus(t *testing.T) {
 	p.press("Tab")
 	p.assert("Tab leads to the next hash", "document.activeElement === hashes[1]")
 }
+
+// minTabSize is in pixels: the size of a target for a finger, by Apple's guidelines and by WCAG 2.5.5.
+const minTabSize = 44
+
+func TestTabsFitAFinger(t *testing.T) {
+	t.Parallel()
+
+	p := newTab(t)
+	api := serveChain(t, testchain.New(testchain.Genesis(map[string]uint64{"alice": 1})), 1)
+
+	setFontSize := func(pixels int) {
+		p.call("Page.setFontSizes", map[string]any{"fontSizes": map[string]int{"standard": pixels}}, nil)
+	}
+	defer setFontSize(16) // the next test takes over the window
+
+	for _, language := range []string{"en", "zh"} {
+		p.open("http://" + api + "/?lang=" + language + "#/pool")
+		p.await("the page has all tabs", `document.querySelector("nav [href='#/join']")`)
+
+		for _, width := range []int{320, 360, 390} {
+			for _, fontSize := range []int{16, 20, 24, 32} {
+				p.setViewport(width, 600)
+				setFontSize(fontSize)
+				p.await("the text has its size", fmt.Sprintf(`getComputedStyle(document.documentElement).fontSize === "%dpx"`, fontSize))
+
+				p.checkTabs(fmt.Sprintf("%s, %d px wide, text of %d px", language, width, fontSize), width)
+			}
+		}
+	}
+}
+
+func (p *tab) checkTabs(name string, width int) {
+	p.t.Helper()
+
+	var found struct {
+		Tabs []struct {
+			Text          string
+			Width, Height float64
+		}
+		Width int
+	}
+	p.must(`return {
+		tabs: [...document.querySelectorAll("nav a")].map((a) => ({ text: a.text, ...a.getBoundingClientRect().toJSON() })),
+		width: document.documentElement.scrollWidth,
+	}`, &found)
+
+	for _, tab := range found.Tabs {
+		if min(tab.Width, tab.Height) < minTabSize {
+			p.t.Errorf("%s: %s has %.0f × %.0f pixels", name, tab.Text, tab.Width, tab.Height)
+		}
+	}
+	if found.Width > width {
+		p.t.Errorf("%s: the page is %d pixels wide", name, found.Width)
+	}
+}
