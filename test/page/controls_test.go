@@ -109,7 +109,9 @@ func TestEnterTurnsThePagesOfAGrowingList(t *testing.T) {
 }
 
 // viewsWithArrows maps each view to a text that it shows once its block has loaded.
-var viewsWithArrows = map[string]string{"block": "Signed by", "draw": "Recomputed", "change": "with records"}
+var viewsWithArrows = map[string]string{
+	"block": "Signed by", "draw": "Recomputed", "change": "with records", "rounds": "agree",
+}
 
 // dropHashChanges hides the event hashchange from the page while isBusy is set. A busy browser handles input first.
 const dropHashChanges = `addEventListener("hashchange", (event) => window.isBusy && event.stopImmediatePropagation())`
@@ -183,6 +185,16 @@ func TestArrowsKeepTheFocus(t *testing.T) {
 			p.awaitBlock(view, height)
 			p.assertStays("→", next)
 		}
+	}
+
+	// The view of the newest round has its own arrows.
+	p.visit("rounds")
+	previous := p.focusOn("←")
+	for range 2 {
+		p.must("window.before = location.hash", nil)
+		p.pressAfter(gestureGap, "Enter")
+		p.assert("Enter leads to an earlier block", "location.hash !== before")
+		p.assertStays("←", previous)
 	}
 
 	// Any other link to a block opens it at its top.

@@ -49,6 +49,8 @@ const viewsOfAHeight = ["block", "draw", "change"];
 const viewsOfAValidator = ["validator", "slash", "jail"];
 const viewsWithId = [...viewsOfAHeight, ...viewsOfAValidator, "record", "account", "guest"];
 
+const needsHeight = (view, id) => viewsOfAHeight.includes(view) || (view === "rounds" && Boolean(id));
+
 const readPart = (text) => lowerHex(withoutHexPrefix(decodeURIComponent(text)));
 
 function readPath() {
@@ -57,8 +59,7 @@ function readPath() {
     const [view, id, page] = parts;
     if (viewsWithId.includes(view) && !id) return ["search"];
 
-    const needsHeight = viewsOfAHeight.includes(view) || (view === "rounds" && id);
-    if (needsHeight && !/^\d+$/.test(id)) return ["search", id]; // a hash, for example
+    if (needsHeight(view, id) && !/^\d+$/.test(id)) return ["search", id]; // a hash, for example
     if (view === "record" && !isKeyed(id)) return ["search", id]; // a shortened id, for example
     if (viewsOfAValidator.includes(view)) return [view, id.toLowerCase(), page];
     if (view === "pool") return [view, "", id];
@@ -132,7 +133,7 @@ function Page() {
   const [view, id, page] = path.value;
 
   // Each block gets a new view. The arrows are outside of it, so that they keep the focus and a click in progress.
-  const hasArrows = status.value && viewsOfAHeight.includes(view);
+  const hasArrows = status.value && needsHeight(view, id);
 
   return html`
     <${Navigation} view=${view} fragment=${location.hash} />

@@ -30,9 +30,10 @@ export const Heading = ({ title, lead, facts, children }) => html`
  * @param {string} sign
  * @param {string} label
  * @param {string | false} route
+ * @param {string} [id] lets the focus follow the link to another view
  */
-const step = (sign, label, route) => html`
-  <a href=${route ? `#/${route}` : location.hash} aria-label=${label} aria-disabled=${!route}
+const step = (sign, label, route, id) => html`
+  <a id=${id} href=${route ? `#/${route}` : location.hash} aria-label=${label} aria-disabled=${!route}
     tabindex=${route ? 0 : -1}>${sign}</a>`;
 
 /**
@@ -44,8 +45,8 @@ export function Neighbors({ view, height }) {
 
   return html`
     <span class="steps" data-paging>
-      ${step("←", t("previous"), height > oldest && `${view}/${height - 1}`)}
-      ${step("→", t("next"), height < head.value && `${view}/${height + 1}`)}
+      ${step("←", t("previous"), height > oldest && `${view}/${height - 1}`, "previous")}
+      ${step("→", t("next"), height < head.value && `${view}/${height + 1}`, "next")}
     </span>`;
 }
 

@@ -174,7 +174,7 @@ export function RoundsView({ id }) {
 
   return html`
     <${Heading} title=${title} lead=${heightSummary(data)} facts=${facts}>
-      <${Neighbors} view="rounds" height=${height} />
+      ${!id && html`<${Neighbors} view="rounds" height=${height} />`}
     <//>
     ${hasContent && html`<${Card}><${RoundList} seen=${data} /><//>`}`;
 }
