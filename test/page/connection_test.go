@@ -1,12 +1,14 @@
 package page_test
 
 import (
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"strings"
 	"sync/atomic"
 	"testing"
 
+	"github.com/posnet/posnet/internal/testkits/await"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/web"
 )
@@ -41,6 +43,42 @@ func TestNodeIsUnavailableAtLoad(t *testing.T) {
 	isFull.Store(false)
 	p.awaitText("25 of 25 stake online")
 	p.assertNoText("Too many connections")
+}
+
+// Firefox delays each websocket after a failed one, by up to a minute.
+func TestNoWebsocketWhileNodeIsDown(t *testing.T) {
+	t.Parallel()
+
+	p := newTab(t)
+	node, x := startClassroom(t)
+	p.open(x.url)
+	p.awaitText("25 of 25 stake online")
+
+	var websockets, refreshes atomic.Int32
+	x.setFailures(func(request string) bool {
+		switch request {
+		case "GET /ws":
+			websockets.Add(1)
+		case "POST /status":
+			refreshes.Add(1)
+		}
+		return false
+	})
+	x.setDown()
+
+	await.NoError(t, "the page keeps polling the node", func() error {
+		if n := refreshes.Load(); n < 3 {
+			return fmt.Errorf("it has sent %d requests", n)
+		}
+		return nil
+	})
+	if n := websockets.Load(); n > 0 {
+		t.Errorf("the page has opened %d websockets while the node was down", n)
+	}
+
+	p.awaitText("The connection was lost")
+	x.set(node.Addresses().API, nil)
+	p.awaitText("25 of 25 stake online")
 }
 
 func TestProxyDropsUpgrade(t *testing.T) {

@@ -1,7 +1,8 @@
 // What the page knows of the network. Events are shown once per frame.
 import { batch, computed, signal } from "./vendor.js";
-import { Network, RejectedError, ResetError } from "./client.js";
-import { messageOf, revertsOf } from "./failover.js";
+import { RejectedError, ResetError, connect } from "./client.js";
+import { defaultAddresses, websocketURL } from "./connection.js";
+import { Failover, messageOf, revertsOf } from "./failover.js";
 import { stored } from "./storage.js";
 import { clean } from "./text.js";
 
@@ -247,21 +248,35 @@ export function start() {
     refresh();
   });
 
-  follow(new Network());
+  const urls = defaultAddresses().map(websocketURL);
+  follow(new Failover({ urls, members: new Set(), isPinned: false, height: 0, reverts: 0, starts: new Set(), connect }));
+}
+
+/** @param {number} delay in milliseconds */
+const sleep = (delay) => new Promise((resolve) => setTimeout(resolve, delay));
+
+/** Waits until the node responds to HTTP. Firefox delays a websocket longer after each failed one, up to a minute. */
+async function waitForNode() {
+  for (;;) {
+    const response = await fetchFromNode("version", { method: "HEAD" }).catch(() => null);
+    if (response?.ok) return;
+
+    await sleep(refreshInterval);
+  }
 }
 
 /**
- * Subscribes on each connection of the network. Network retries, closes silent connections and detects a reset.
- * With a single address, it stays with a node that is halted or behind.
- * @param {Network} network
+ * Subscribes on each connection. Failover closes silent connections and detects a reset. Unlike Network, it does not
+ * retry. With a single address, it stays with a node that is halted or behind.
+ * @param {Failover} failover
  */
-async function follow(network) {
+async function follow(failover) {
   let reverts = 0;
 
   for (;;) {
     let client;
     try {
-      client = await network.client({ timeout: Infinity });
+      client = await failover.client();
       if (revertsOf(client) > reverts) forgetBlocks();
       reverts = revertsOf(client);
 
@@ -274,9 +289,11 @@ async function follow(network) {
 
       // The node may be busy. A reload needs time to finish, and another attempt if the user has canceled it.
       client?.close();
-      await new Promise((resolve) => setTimeout(resolve, isReset ? fetchTimeout : refreshInterval));
+      await sleep(isReset ? fetchTimeout : refreshInterval);
     }
+
     node.value = null;
+    await waitForNode();
   }
 }
 
