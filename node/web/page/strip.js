@@ -53,6 +53,10 @@ export function Strip({ mine }) {
   const list = held ?? blocks.value.slice(-shownBlocks);
   const last = list.at(-1)?.height ?? 0;
 
+  // Only another name restarts an animation, so two alternate. Several blocks can arrive in one frame.
+  const slide = useRef({ last, name: 0 });
+  if (slide.current.last !== last) slide.current = { last, name: 1 - slide.current.name };
+
   const hold = () => {
     clearTimeout(timer.current);
     setHeld(list);
@@ -65,7 +69,7 @@ export function Strip({ mine }) {
   return html`
     <div class="strip" onPointerMove=${hold} onPointerDown=${hold} onPointerLeave=${release}
       onfocusin=${hold} onfocusout=${release}>
-      <ol class=${!held && rate.value < 2 ? `slide-${last % 2}` : ""} onKeyDown=${moveFocus}>
+      <ol class=${!held && rate.value < 2 ? `slide-${slide.current.name}` : ""} onKeyDown=${moveFocus}>
         ${list.map((b) => html`
           <li key=${b.height} class=${b.height === last ? "newest" : ""}>
             <${StripLink} block=${b} isOwn=${b.key === mine} isNewest=${b.height === last} />
