@@ -116,12 +116,27 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// tab is one page of the browser.
-type tab struct {
+// driver controls one page of any browser.
+type driver interface {
+	// open starts to load an address.
+	open(address string)
+
+	// run evaluates the body of an async function and decodes its result.
+	run(body string, into any) error
+}
+
+// document has the helpers that work in every browser.
+type document struct {
+	driver
 	t        *testing.T
-	ws       *websocket.Conn
-	lastID   int
-	problems []string // exceptions and errors that the browser reported
+	problems []string // exceptions and errors that Chromium reported
+}
+
+// tab is one page of Chromium.
+type tab struct {
+	document
+	ws     *websocket.Conn
+	lastID int
 
 	clickedAt time.Time // of the last event of the mouse
 }
@@ -207,7 +222,10 @@ func connectTarget(t *testing.T, address string) *tab {
 	}
 	t.Cleanup(func() { ws.Close() })
 
-	return &tab{t: t, ws: ws}
+	p := &tab{ws: ws}
+	p.document = document{driver: p, t: t}
+
+	return p
 }
 
 // call is like try, but fails the test after an error.
@@ -257,7 +275,6 @@ func (p *tab) try(method string, params map[string]any, into any) error {
 	}
 }
 
-// run evaluates the body of an async function and decodes its result.
 func (p *tab) run(body string, into any) error {
 	p.t.Helper()
 	var out struct {
@@ -283,7 +300,7 @@ func (p *tab) run(body string, into any) error {
 }
 
 // must is like run, but fails the test after an error.
-func (p *tab) must(body string, into any) {
+func (p *document) must(body string, into any) {
 	p.t.Helper()
 	if err := p.run(body, into); err != nil {
 		p.t.Fatalf("%.300s: %v", body, err)
@@ -291,7 +308,7 @@ func (p *tab) must(body string, into any) {
 }
 
 // awaitText waits until the visible text matches a pattern, and returns the match.
-func (p *tab) awaitText(pattern string) (match []string) {
+func (p *document) awaitText(pattern string) (match []string) {
 	p.t.Helper()
 	re := regexp.MustCompile("(?s)" + pattern)
 	await.NoError(p.t, "the page shows "+pattern, func() error {
@@ -310,7 +327,7 @@ func (p *tab) awaitText(pattern string) (match []string) {
 }
 
 // click clicks the first visible button or link that has a text.
-func (p *tab) click(text string) {
+func (p *document) click(text string) {
 	p.t.Helper()
 	await.NoError(p.t, "clicking "+text, func() error {
 		return p.run(fmt.Sprintf(`
@@ -322,7 +339,7 @@ func (p *tab) click(text string) {
 }
 
 // fill enters text into a field.
-func (p *tab) fill(name, text string) {
+func (p *document) fill(name, text string) {
 	p.t.Helper()
 	p.must(fmt.Sprintf(`
 		const field = document.querySelector("[name=%s]");
