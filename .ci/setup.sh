@@ -102,6 +102,15 @@ prepare_tests() {
   fi
 }
 
+# prepare_engines gets WebKit and Firefox, which only "make test-long" needs.
+prepare_engines() {
+  local missing=()
+  has WebKitWebDriver || missing+=(webkit2gtk-driver)
+  has Xvfb || missing+=(xvfb)
+  has firefox || missing+=(firefox-esr) # Ubuntu lacks this package, but a GitHub runner has Firefox
+  install_packages "${missing[@]}"
+}
+
 prepare_kind() {
   step "start Docker"
   docker info >/dev/null 2>&1 || as_root .ci/docker-up.sh

@@ -72,6 +72,7 @@ var kindParts = []longPart{
 }
 
 var toolParts = []longPart{
+	{name: enginesName, args: "test-full PART=" + enginesName},
 	{name: "gitops", args: "gitops" + longTimeout, needs: []string{"kubectl"}},
 	{name: "oldest-kubernetes", args: "oldest-kubernetes" + longTimeout, needs: []string{"micromamba"}},
 }
