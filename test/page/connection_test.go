@@ -51,14 +51,19 @@ func TestNoWebsocketWhileNodeIsDown(t *testing.T) {
 
 	p := newTab(t)
 	node, x := startClassroom(t)
-	p.open(x.url)
+	p.open(x.url + "#/join")
+	p.click("Enter the draw") // a guest has a second websocket
+	p.awaitText("You are in the draw")
+	p.click("Live")
 	p.awaitText("25 of 25 stake online")
 
 	var websockets, refreshes atomic.Int32
 	x.setFailures(func(request string) bool {
 		switch request {
 		case "GET /ws":
-			websockets.Add(1)
+			if refreshes.Load() > 0 { // the page has noticed the outage
+				websockets.Add(1)
+			}
 		case "POST /status":
 			refreshes.Add(1)
 		}

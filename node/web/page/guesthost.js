@@ -5,7 +5,7 @@
 import { signal } from "./vendor.js";
 import { connect } from "./client.js";
 import { hasStatus, pause } from "./failover.js";
-import { historyId, historyOf } from "./live.js";
+import { historyId, historyOf, node } from "./live.js";
 import { storedPerNetwork } from "./pernetwork.js";
 
 /** @import { Client } from "./client.js" */
@@ -57,6 +57,9 @@ export const sendLeave = (client, token) => closeIfSilent(client, client.call("l
 
 /** @returns {Promise<Host | null>} null if no node of the page's chain has responded */
 async function connectToAnyNode() {
+  // In Firefox, each failed websocket would delay the main connection, too.
+  if (!node.value) return null;
+
   let client;
   try {
     client = await connect(null, { timeout: responseTimeout });
