@@ -28,7 +28,7 @@ type guestDraw struct {
 }
 
 // startGuestDraw starts a network that makes blocks quickly while it has guests, and slowly otherwise.
-func startGuestDraw(t *testing.T) *guestDraw {
+func startGuestDraw(t *testing.T, edits ...specEdit) *guestDraw {
 	t.Helper()
 
 	design, err := topologytest.Sample("classroom")
@@ -38,6 +38,9 @@ func startGuestDraw(t *testing.T) *guestDraw {
 	design.Spec.Validators = design.Spec.Validators[:1]
 	design.Spec.Builder.When = "idle >= duration('500ms')"
 	design.Spec.Consensus.MinBlockInterval = &metav1.Duration{Duration: 60 * time.Millisecond}
+	for _, edit := range edits {
+		edit(&design.Spec)
+	}
 
 	node := inprocess.Start(t, design, 0).Nodes[0]
 
@@ -51,6 +54,16 @@ func (d *guestDraw) enter(balances ...int) []message.Guest {
 	d.t.Helper()
 
 	before := d.status().Guests
+	entered := d.join(balances...)
+	d.awaitGuests(before + len(balances))
+
+	return entered
+}
+
+// join is like enter, but does not wait for the draw.
+func (d *guestDraw) join(balances ...int) []message.Guest {
+	d.t.Helper()
+
 	entered := make([]message.Guest, len(balances))
 	for i, balance := range balances {
 		args := map[string]any{"balance": balance, "bpm": 70, "lease": true}
@@ -59,7 +72,6 @@ func (d *guestDraw) enter(balances ...int) []message.Guest {
 		}
 	}
 	d.guests = append(d.guests, entered...)
-	d.awaitGuests(before + len(balances))
 
 	return entered
 }

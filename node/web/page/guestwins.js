@@ -2,7 +2,9 @@
 import { Bar } from "./bar.js";
 import { blocks, validators } from "./live.js";
 import { guestColor, guestName } from "./names.js";
-import { beginResult, countFromNow, longestStaying, restart, tally, toggleCounting, toggleRestart } from "./tally.js";
+import {
+  beginResult, countFromNow, drawsAfterLeaving, longestStaying, restart, tally, toggleCounting, toggleRestart,
+} from "./tally.js";
 import { number, t } from "./text.js";
 import { Card, download, html, sum } from "./ui.js";
 
@@ -87,7 +89,10 @@ function Tile({ guest: { session, left, won } }) {
 /** Says which blocks count. */
 function Extent() {
   const { isKept, hasEnded, from, height } = tally.value;
-  const start = from > 1 && t("resultFrom", { height: number(from) });
+
+  // Both results of a restarted count take the same lines, so that switching between them moves no button.
+  const isPartial = from > 1 || Boolean(restart.value);
+  const start = isPartial && html`<br />${t("resultFrom", { height: number(from) })}`;
   if (!isKept && !hasEnded) return html`${t("guestWinsLead")} ${start}`;
 
   return html`<b>${t(isKept ? "resultKept" : "resultEnded", { height: number(height) })}</b> ${start}`;
@@ -95,20 +100,20 @@ function Extent() {
 
 /** The buttons that choose the first block of the result. */
 function Beginning() {
-  const { guests, isKept, hasEnded } = tally.value;
+  const { isKept, hasEnded } = tally.value;
   if (isKept) return null;
 
   /** @type {(label: string, action: () => void) => unknown} */
   const button = (label, action) => html`<button class="button" onClick=${action}>${label}</button>`;
-  const isRunning = !hasEnded && guests.some((g) => !g.left);
 
-  // A new restart replaces the last one, so it must not be one slip away from that result.
+  // A new restart replaces the last one, so it must not be one slip away from that result. The switch comes first, and so
+  // stays under the pointer when that button appears.
   const last = restart.value;
   return html`
     <div class="actions">
-      ${isRunning && !last?.isApplied && button(t("countFromNow"), countFromNow)}
-      ${hasEnded && button(t("beginResult"), beginResult)}
       ${last && button(t(last.isApplied ? "countAllDraws" : "countFrom", { height: number(last.from) }), toggleRestart)}
+      ${!hasEnded && !last?.isApplied && button(t("countFromNow"), countFromNow)}
+      ${hasEnded && button(t("beginResult"), beginResult)}
     </div>`;
 }
 
@@ -125,7 +130,7 @@ export function ClassResult() {
   const groups = groupsOf(guests);
   const shown = namedGuests(groups);
   const scale = 1.05 * Math.max(1, ...groups.map((g) => Math.max(g.won, g.expected)));
-  const skipped = guests.some((g) => !g.left && g.observed - g.won > 2); // a guest that leaves can miss two blocks
+  const skipped = guests.some((g) => !g.left && g.observed - g.won > drawsAfterLeaving);
 
   /** @param {GuestStats[]} members */
   const rowsOf = (members) => Math.ceil(members.length / largeNames.columns);

@@ -17,6 +17,7 @@ import { sum } from "./ui.js";
  * @property {GuestStats[]} guests in the order of their entry
  * @property {number} peak the most guests that were in the draw together
  * @property {number} auditFrom the first height of the node's audit
+ * @property {number} [guestWins] the wins of all guests in that audit; absent in a tally of version 0.10
  * @property {boolean} hasEnded whether draws after the last one are lost
  */
 
@@ -26,6 +27,8 @@ const maxGuests = 200;
 const minClass = { guests: 4, wins: 50 };
 /** Half of a class exceeds this share even if it came late. One student's short visits under many names do not. */
 const minDepartedShare = 1 / 3;
+/** A guest that has left is still in so many draws, but cannot win them. An idle chain makes them much later. */
+export const drawsAfterLeaving = 2;
 
 /** @type {Tally} */
 const empty = { from: 1, height: 0, guests: [], peak: 0, auditFrom: 1, hasEnded: false };
@@ -85,9 +88,28 @@ function subtract(all, earlier) {
     const draws = { heights: since("heights"), expected: since("expected"), observed: since("observed") };
     return { ...g, ...draws, won: since("won") };
   });
-  const remaining = guests.filter((g) => g.heights > 0 || !before.get(idOf(g))?.left);
 
-  return { ...all, from: earlier.height + 1, guests: remaining };
+  /** @param {GuestStats} g */
+  const hadLeft = (g) => before.has(idOf(g)) && g.left && !g.won && g.heights <= drawsAfterLeaving;
+  const remaining = guests.filter((g) => !hadLeft(g));
+
+  // Without any guest, the page would hide the result and its buttons.
+  return { ...all, from: earlier.height + 1, guests: remaining.length ? remaining : guests };
+}
+
+/**
+ * Reports whether the node has deleted guests whose last draws the tally lacks. Those after their leaving do not matter.
+ * @param {Tally} old
+ * @param {Fairness} report
+ */
+function lacksDeletedGuests(old, { guests = [], guestsOmittedUntil = 0, others }) {
+  const missedDraws = guestsOmittedUntil - old.height;
+  if (missedDraws <= 0) return false;
+
+  const earlierWins = new Map(old.guests.map((g) => [idOf(g), g.won]));
+  const reportedWins = sum(guests, (g) => g.won - (earlierWins.get(idOf(g)) ?? 0));
+
+  return missedDraws > drawsAfterLeaving || old.guestWins !== others.won - reportedWins;
 }
 
 /**
@@ -96,11 +118,12 @@ function subtract(all, earlier) {
  * @param {Tally} old
  * @param {Fairness} report
  */
-function hasGap(old, { from, guests = [], guestsOmittedUntil = 0 }) {
+function hasGap(old, report) {
+  const { from, guests = [] } = report;
   const known = new Set(old.guests.map(idOf));
   const isRecounted = from > old.auditFrom && guests.some((g) => known.has(idOf(g)));
 
-  return guestsOmittedUntil > old.height || from > old.height + 1 || isRecounted;
+  return lacksDeletedGuests(old, report) || from > old.height + 1 || isRecounted;
 }
 
 /**
@@ -139,6 +162,7 @@ export function addReport(old, report) {
     guests: longestStaying(all, maxGuests),
     peak: isClass && !hasClassLeft ? Math.max(old.peak, present) : present,
     auditFrom: from,
+    guestWins: report.others?.won,
   };
   return { next, hasClassLeft };
 }
@@ -174,6 +198,9 @@ fairness.subscribe((report) => {
   const { next, hasClassLeft } = addReport(counted.value, report);
   batch(() => {
     if (next !== counted.value) counted.value = next;
-    if (hasClassLeft && !kept.value.isKept) keepResult();
+
+    // A count that has restarted since then is for the next class.
+    const showsThatClass = running.value.guests.some((g) => g.left && g.won > 0);
+    if (hasClassLeft && showsThatClass && !kept.value.isKept) keepResult();
   });
 });
