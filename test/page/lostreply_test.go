@@ -1,6 +1,11 @@
 package page_test
 
-import "testing"
+import (
+	"fmt"
+	"testing"
+
+	"github.com/posnet/posnet/api/v1alpha1"
+)
 
 // storedLease is an expression for the lease of the page's guest.
 const storedLease = `JSON.parse(localStorage["posnet/guest/"])[0].lease`
@@ -47,4 +52,51 @@ func TestRetryFindsTheFirstGuest(t *testing.T) {
 		p.click("Leave the draw")
 		d.awaitGuests(0)
 	}
+}
+
+func TestCorrectionAfterALostResponseIsNotIgnoredSilently(t *testing.T) {
+	t.Parallel()
+
+	p, d := newTab(t), startGuestDraw(t)
+	p.open(d.url() + "#/join")
+
+	for _, tt := range []struct {
+		balance, bpm string
+		isRefused    bool
+	}{{"100", "71", true}, {"13", "88", true}, {"13", "71", false}} {
+		p.locate("Enter the draw")
+		p.fill("balance", "13")
+		p.fill("bpm", "71")
+		p.must(loseNextLease, nil)
+		p.click("Enter the draw")
+		p.awaitText("no connection")
+
+		p.fill("balance", tt.balance)
+		p.fill("bpm", tt.bpm)
+		p.click("Enter the draw")
+		p.awaitText(ownGuest)
+
+		const showsFirstEntry = `/13.*71/.test(document.querySelector("main [role=alert]")?.innerText)`
+		p.await(fmt.Sprintf("after %+v, the page reports what counts", tt), fmt.Sprint(showsFirstEntry, " === ", tt.isRefused))
+
+		p.click("Leave the draw")
+		d.awaitGuests(0)
+	}
+}
+
+func TestClosedDrawIsForgottenWhenTheNodeReturns(t *testing.T) {
+	t.Parallel()
+
+	p := newTab(t)
+	closed := startGuestDraw(t, func(s *v1alpha1.PosNetworkSpec) { s.Console.GuestsClosed = true })
+	x := newProxy(t, closed.node.Addresses().API)
+	p.open(x.url + "#/join")
+	p.click("Enter the draw")
+	p.await("the entry is refused", `document.querySelector("main [role=alert]")`)
+
+	// Opening the draw restarts the node.
+	closed.node.Stop()
+	closed.node.Start()
+	x.set(closed.node.Addresses().API, nil)
+	p.await("the refusal is gone", `!document.querySelector("main [role=alert]")`)
 }

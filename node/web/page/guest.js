@@ -27,6 +27,8 @@ const saved = storedPerNetwork("guest", { lease: null, balance: 10, hasLeft: fal
 /** The idempotency key and host of an entry without a lease. The host may have one, whose response was lost. */
 const attempt = storedPerNetwork("attempt", /** @type {{ key?: string, host?: string }} */ ({}));
 const confirmedToken = signal("");
+/** The token of a lease that has other values than the last entry of this tab. */
+const earlierToken = signal("");
 
 /** @type {LeaseConnection | null} */
 let held = null;
@@ -38,6 +40,8 @@ export const lastBalance = computed(() => saved.value.balance);
 export const lastSession = computed(() => guest.value?.session ?? saved.value.session);
 /** Whether the node has confirmed the lease over the current connection. */
 export const confirmed = computed(() => confirmedToken.value === guest.value?.token);
+/** Whether the lease is of an earlier entry with other values: one whose response was lost, or one of another tab. */
+export const isEarlierEntry = computed(() => earlierToken.value === guest.value?.token);
 /** Whether the node has yet to respond to the form: to an entry, or to a new heart rate. */
 export const isFormWaiting = signal(false);
 export const guestMessage = signal(/** @type {unknown} */ (""));
@@ -133,6 +137,9 @@ export async function enter(balance, bpm) {
   else if (host) await requestLease(host, balance, bpm);
   else guestMessage.value = t("cannotEnter");
 
+  const lease = guest.value;
+  const hasOtherValues = lease && (lease.balance !== balance || lease.bpm !== bpm);
+  earlierToken.value = hasOtherValues ? lease.token : "";
   isFormWaiting.value = false;
 }
 
@@ -148,6 +155,7 @@ function change(wish) {
 /** @param {number} bpm */
 export async function changeBpm(bpm) {
   isFormWaiting.value = true;
+  earlierToken.value = "";
   await change({ bpm });
   isFormWaiting.value = false;
 }
@@ -247,6 +255,11 @@ let followed = null;
 guest.subscribe((lease) => {
   followGuest(followed, lease);
   followed = lease;
+});
+
+// Opening the draw restarts the nodes.
+node.subscribe((client) => {
+  if (client && guestMessage.value === t("drawClosed")) guestMessage.value = "";
 });
 
 setInterval(renew, renewInterval);

@@ -1,6 +1,6 @@
 // The view Join: guests take part in the draw from a phone.
 import {
-  changeBpm, confirmed, enter, guest, guestMessage, isFormWaiting, lastBalance, lastSession, leave,
+  changeBpm, confirmed, enter, guest, guestMessage, isEarlierEntry, isFormWaiting, lastBalance, lastSession, leave,
 } from "./guest.js";
 import { missingHost } from "./guesthost.js";
 import { lastWin } from "./lastwin.js";
@@ -42,8 +42,10 @@ export function Join() {
   const most = params.maxGuestBalance;
   const balance = Math.min(lastBalance.value, most);
   const message = missingHost.value ? t("hostMissing", { name: clean(missingHost.value) }) : guestMessage.value;
+  const values = own && { balance: number(own.balance), bpm: number(own.bpm) };
 
   return html`
+    <${Message} value=${values && isEarlierEntry.value && t("earlierEntry", values)} />
     ${own ? html`<${Chances} own=${own} />` : heading}
     ${!own && lastSession.value && html`<${Badge} session=${lastSession.value} />`}
     <${Card}>
