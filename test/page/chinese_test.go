@@ -16,7 +16,7 @@ var (
 
 	// untranslated matches what is the same in all languages.
 	untranslated = regexp.MustCompile(`\{\w+\}|\b(` + strings.Join([]string{
-		`alice|bob|carol|dave|dev\d+|quickstart|classroom|forged|\w+\.test|test|one-way`, // names in the tests
+		`alice|bob|carol|dave|dev\d+|quickstart|classroom|staking|forged|\w+\.test|test|one-way`, // names in the tests
 		`API|HTTP|ID|JSON|CSV|UUID|VRF|WebSocket|curl|POSIX|Go|JavaScript|Node|English`,
 		`[0-9a-f]{4,}|spec\.[\w.]+|\w+\.json|posnet \w+`,
 	}, "|") + `)\b|--[a-z]+|label:|“[a-z]+”`)
@@ -24,6 +24,18 @@ var (
 
 func englishWords(text string) []string {
 	return latinWord.FindAllString(untranslated.ReplaceAllString(text, " "), -1)
+}
+
+// textOf returns a pattern for one of the page's texts, with any values.
+func textOf(t *testing.T, language, key string) string {
+	t.Helper()
+
+	var texts map[string]string
+	if err := json.Unmarshal(read(t, "../../node/web/page/"+language+".json"), &texts); err != nil || texts[key] == "" {
+		t.Fatalf("%s.json lacks %s (error: %v)", language, key, err)
+	}
+
+	return regexp.MustCompile(`\\\{\w+\\\}`).ReplaceAllString(regexp.QuoteMeta(texts[key]), `[^\n]+`)
 }
 
 func TestChineseTextsHaveNoEnglish(t *testing.T) {

@@ -3,6 +3,9 @@ package page_test
 import (
 	"fmt"
 	"testing"
+
+	"github.com/posnet/posnet/client"
+	"github.com/posnet/posnet/node/types"
 )
 
 func TestSearchFindsTheShortIDsThatItShowed(t *testing.T) {
@@ -30,4 +33,27 @@ func TestSearchFindsTheShortIDsThatItShowed(t *testing.T) {
 			p.await("the search finds "+text, fmt.Sprintf("location.hash === %q", link.Hash))
 		}
 	}
+}
+
+func TestSearchSaysWhyItFindsNothing(t *testing.T) {
+	t.Parallel()
+
+	p, c := newTab(t), newListedChain(t, 3)
+	p.open(c.proxy.url + "#/blocks")
+	p.awaitText("Blocks")
+
+	for text, key := range map[string]string{
+		"5accea":   "searchTooShort",
+		"512345…":  "searchTooShort",
+		"12345678": "searchShortened",
+		"1234567a": "searchShortened",
+
+		client.AccountOf("new").String(): "searchNewAccount",
+	} {
+		p.search(text)
+		p.awaitText(textOf(t, "en", key))
+	}
+
+	p.search("GENESIS")
+	p.await("the search finds the faucet", fmt.Sprintf(`location.hash === "#/account/%s"`, types.Genesis))
 }

@@ -49,11 +49,15 @@ const heightOf = (text) => Number(text.match(/^(?:block|区块)?(\d{1,15})$/)?.[
 
 /** A hash as commands shorten it, or as the page does. normalize has turned "…" into three dots. */
 const shortened = /^([\da-f]{8,63})(?:\.{3})?$|^([\da-f]{6})\.{3}([\da-f]{4})$/;
+/** The beginning of a hash that is too short to search for. */
+const tooShort = /^[\da-f]{4,7}(?:\.{3})?$/;
 
 /** Nodes index only whole hashes. So, like `posnet block`, the page compares a shortened one with the newest blocks. */
 const comparedBlocks = 1000;
 /** Anyone can create accounts that look alike, and each costs three requests. */
 const maxCandidates = 10;
+
+const faucetNames = ["faucet", "GENESIS", t("faucet")].map(normalize);
 
 /**
  * Reports whether a text is a shortened form of a hash or a key.
@@ -89,7 +93,7 @@ async function findNames(client, text) {
     ...[...new Set(guests)].map((id) => ({ view: "guest", id, name: guestName(id) })),
   ];
   if (/^dev[1-9]?\d$/.test(text)) known.push({ view: "account", id: parseAccount(text), name: text });
-  if (["faucet", normalize(t("faucet"))].includes(text)) known.push({ view: "account", id: GENESIS, name: text });
+  if (faucetNames.includes(text)) known.push({ view: "account", id: GENESIS, name: text });
 
   return known.filter(({ view, id, name }) => {
     const otherNames = view === "guest" ? otherGuestNames(id).map((other) => other.name) : [];
@@ -136,7 +140,7 @@ function doubtOf(status, text) {
 
   if (!ready) return t("searchBehind");
   if (height && height < oldest) return blockGap(status);
-  if (!height && shortened.test(text)) return t("searchShortened", { n: number(comparedBlocks) });
+  if (shortened.test(text)) return t("searchShortened", { n: number(comparedBlocks) });
   return isAccount(text) ? indexGap(index) : "";
 }
 
@@ -208,8 +212,10 @@ export function Search({ id = "", page }) {
   }
 
   const doubt = doubtOf(status, ids[0] ?? text);
+  const hint = isAccount(text) ? t("searchNewAccount") : tooShort.test(text) && t("searchTooShort");
+
   return html`
-    <${Heading} facts=${facts} title=${t(doubt ? "searchUnsure" : "searchNothing")} lead=${doubt} />
+    <${Heading} facts=${facts} title=${t(doubt ? "searchUnsure" : "searchNothing")} lead=${doubt || hint} />
     <${Card}>
       <p>${t("searchHelp", { height: number(status.height) })} ${status.params.guests && t("searchGuests")}</p>
       ${ids.length > 0 && html`<p><a href="#/account/${ids[0]}">${t("openAccount")}</a></p>`}
