@@ -23,4 +23,11 @@ func TestPageFollowsRegionsAndBandwidths(t *testing.T) {
 	network.Set("validators: [{name: alice, bandwidth: 1500Mbit}, {name: bob, bandwidth: 20Mbit}]")
 	p.awaitText(`(?s)japan\s+1\.5.Gbit/s\s.*europe\s+20.Mbit/s\s`)
 	p.keepPicture("bandwidths")
+
+	network.Mine(1)
+	p.visit("rounds")
+	p.awaitText(`alice\s+japan.*bob\s+europe.*Table`)
+	p.check("rounds-regions")
+	p.click("Table")
+	p.awaitText(`Table.*alice\s+japan\s.*bob\s+europe\s`)
 }

@@ -1,4 +1,5 @@
 // The picture of a round: a lane for each validator over time, and the stake that has voted.
+import { validators } from "./live.js";
 import { blockLetters, blockName, mayHaveMissed, moment, nameList, timeSpan, voteKinds, votesOf } from "./roundtext.js";
 import { clean, number, t } from "./text.js";
 import { timeScale } from "./timescale.js";
@@ -63,7 +64,9 @@ function lanesOf(seen, round) {
     const signals = [v.name === round.proposer ? proposals : [], v.name === seen.node ? timeouts : [], votes].flat();
     const absence = mayHaveMissed(seen, round, v.name) ? "notRecorded" : v.offline ? "offline" : "nothingArrived";
 
-    return { ...v, absence, signals: signals.sort((a, b) => a.atMs - b.atMs) };
+    const region = clean(validators.value.find((one) => one.key === v.key)?.region);
+
+    return { ...v, region, absence, signals: signals.sort((a, b) => a.atMs - b.atMs) };
   });
 }
 
@@ -82,7 +85,7 @@ function placeInLane(positions, index) {
 }
 
 /** @param {{lane: ReturnType<typeof lanesOf>[number], scale: Scale, isOwn: boolean}} props */
-function Lane({ lane: { key, name, stake, signals, absence }, scale, isOwn }) {
+function Lane({ lane: { key, name, region, stake, signals, absence }, scale, isOwn }) {
   const positions = signals.map((s) => scale.position(s.atMs));
 
   /** @param {Signal} s */
@@ -90,7 +93,7 @@ function Lane({ lane: { key, name, stake, signals, absence }, scale, isOwn }) {
 
   return html`
     <div class="lane ${isOwn ? "observer" : ""}">
-      <span><${Who} id=${key} name=${name} /><small>${number(stake)}</small></span>
+      <span><${Who} id=${key} name=${name} /><small>${region && `${region} · `}${number(stake)}</small></span>
       <div class="${colorOf(key)} ${signals.length ? "" : "silent"} ${absence === "notRecorded" ? "unseen" : ""}">
         ${signals.map((s, i) => html`<${Glyph} ...${s} left=${placeInLane(positions, i)} title=${title(s)} />`)}
         ${!signals.length && html`<small>${t(absence)}</small>`}
@@ -177,9 +180,12 @@ export function Lanes({ seen, round }) {
   const scale = timeScale([round.startMs, round.endMs, ...lanes.flatMap((lane) => lane.signals.map((s) => s.atMs))]);
 
   const kinds = ["proposal", ...voteKinds, "timeout"];
-  const head = [t("validator"), t("stake"), ...kinds.map((kind) => t(`type.${kind}`))];
-  const rows = () => lanes.map(({ name, stake, signals, absence }) => [
+  const hasRegions = lanes.some((lane) => lane.region);
+  const head = ["validator", ...(hasRegions ? ["region"] : []), "stake", ...kinds.map((kind) => `type.${kind}`)]
+    .map((key) => t(key));
+  const rows = () => lanes.map(({ name, region, stake, signals, absence }) => [
     clean(name),
+    ...(hasRegions ? [region] : []),
     number(stake),
     ...kinds.map((kind) => {
       const found = signals.filter((s) => s.kind === kind).map((s) => html`<div>${s.text} · ${moment(s.atMs)}</div>`);
@@ -190,7 +196,7 @@ export function Lanes({ seen, round }) {
 
   return html`
     <${Chart} label=${t("messagesOfRound", { round: number(round.round) })} head=${head} rows=${rows}>
-      <div class="lanes ${isCrowded(seen) ? "dense" : ""}">
+      <div class="lanes ${isCrowded(seen) ? "dense" : ""} ${hasRegions ? "regional" : ""}">
         <${Backdrop} round=${round} scale=${scale} />
         ${lanes.map((lane) => html`<${Lane} lane=${lane} scale=${scale} isOwn=${lane.name === seen.node} />`)}
         ${voteKinds.map((kind) => html`<${StakeCurve} seen=${seen} round=${round} kind=${kind} scale=${scale} />`)}
