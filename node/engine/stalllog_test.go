@@ -125,6 +125,9 @@ func TestWithholdingValidatorIsReported(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+			if s.EmptyRounds != (len(s.Withholding) > 0) {
+				t.Errorf("emptyRounds is %t, and withholding %q", s.EmptyRounds, s.Withholding)
+			}
 			return s.Withholding
 		}
 		if got := named(); !slices.Equal(got, []string{"v3"}) {

@@ -47,6 +47,7 @@ type Validator struct {
 	Weight    uint64 // at Height()+2; 0 outside the validator set
 	Rewards   uint64 // including the commission
 	Slashed   uint64
+	Room      uint64 // how many more tokens Params.MaxDelegationPercent lets others delegate to it
 
 	WantedWeight uint64 // 0 unless it is active; in version 3 it becomes Weight when the signers confirm it
 
@@ -100,6 +101,7 @@ func (s *State) Validator(key types.PublicKey) (Validator, bool) {
 		view.Configured = v.Configured
 		view.Own = s.describe(v, v.key).Tokens
 		view.Delegated = v.Pool.Tokens - view.Own
+		view.Room = s.room(v)
 		view.Exiting = v.Pool.value(s.batches.get(batchKey{v.key, s.EpochEnd()}).Exits)
 	}
 

@@ -58,6 +58,9 @@ type StakingValidator struct {
 	EffectiveStake uint64 `json:"effectiveStake"` // weight at Head+1; 0 outside the validator set
 	NextStake      uint64 `json:"nextStake"`      // weight at Head+2
 
+	// DelegationRoom is how many more tokens staking.maxDelegationPercent lets others delegate to it.
+	DelegationRoom uint64 `json:"delegationRoom"`
+
 	Rewards     uint64 `json:"rewards"` // since genesis, including the commission
 	Slashed     uint64 `json:"slashed"` // since genesis
 	Uptime      Uptime `json:"uptime"`

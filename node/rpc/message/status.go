@@ -43,6 +43,8 @@ type Status struct {
 	// Withholding is the names of validators that announced a candidate for the next height but did
 	// not propose a block in their turn.
 	Withholding []string `json:"withholding,omitempty"`
+	// EmptyRounds is true while the validators repeat rounds in which none of them has a block. The next block ends that.
+	EmptyRounds bool `json:"emptyRounds,omitempty"`
 
 	Totals Totals         `json:"totals"`
 	Params genesis.Params `json:"params"`

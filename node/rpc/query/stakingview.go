@@ -78,6 +78,7 @@ func stakingValidator(v staking.Validator) message.StakingValidator {
 		DelegatedStake:    v.Delegated,
 		PendingStake:      v.Pending,
 		ExitingStake:      v.Exiting,
+		DelegationRoom:    v.Room,
 		NextStake:         v.Weight,
 		Rewards:           v.Rewards,
 		Slashed:           v.Slashed,

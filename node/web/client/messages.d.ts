@@ -983,6 +983,8 @@ export interface StakingValidator {
   effectiveStake: number;
   /** weight at Head+2 */
   nextStake: number;
+  /** DelegationRoom is how many more tokens staking.maxDelegationPercent lets others delegate to it. */
+  delegationRoom: number;
   /** since genesis, including the commission */
   rewards: number;
   /** since genesis */
@@ -1062,6 +1064,8 @@ export interface Status {
   /** Withholding is the names of validators that announced a candidate for the next height but did
    * not propose a block in their turn. */
   withholding?: string[];
+  /** EmptyRounds is true while the validators repeat rounds in which none of them has a block. The next block ends that. */
+  emptyRounds?: boolean;
   totals: {
     /** committed since genesis, or since the snapshot from which the node started */
     records: number;
