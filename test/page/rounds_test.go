@@ -171,3 +171,29 @@ func TestHaltShowsWhoseVotesAreMissing(t *testing.T) {
 	p.awaitText(`How did the validators agree on block 2.*80 of 100 stake committed`)
 	requests.awaitNoPolls(t, "although dave's votes never arrive")
 }
+
+// The validators announce a block during a halt, and a restart then empties their pools.
+func TestEmptyRoundsAreExplainedUntilTheNextBlock(t *testing.T) {
+	t.Parallel()
+
+	p, n := openSample(t, "dev")
+	n.Nodes[2].Stop()
+	n.Nodes[3].Stop()
+	mint(t, n.Nodes[0].Dial())
+	p.visit("rounds")
+	p.awaitText("prevotes, and has those of 57 of 100")
+
+	n.Nodes[0].Stop()
+	n.Nodes[1].Stop()
+	for _, node := range n.Nodes {
+		node.Start()
+	}
+
+	for _, view := range []string{"rounds", "validators", ""} {
+		p.open("http://" + n.Nodes[0].Addresses().API + "/#/" + view)
+		p.awaitText(textOf(t, "en", "emptyRounds"))
+	}
+
+	mint(t, n.Nodes[0].Dial())
+	p.await("the hint is gone", `!document.body.innerText.includes("posnet mine")`)
+}

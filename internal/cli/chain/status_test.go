@@ -68,6 +68,20 @@ func TestStatusNamesAwaitedValidators(t *testing.T) {
 	}
 }
 
+func TestStatusSaysHowToEndEmptyRounds(t *testing.T) {
+	for _, areEmpty := range []bool{false, true} {
+		r := report{Status: message.Status{Ready: true, Withholding: []string{"dave"}, EmptyRounds: areEmpty}}
+
+		var out strings.Builder
+		err := r.print(&out, time.Now())
+		for _, fact := range []string{"dave", "posnet mine"} {
+			if err != nil || strings.Contains(out.String(), fact) != areEmpty {
+				t.Errorf("with emptyRounds %t: %v\n%s", areEmpty, err, &out)
+			}
+		}
+	}
+}
+
 func TestStatusNamesTheFirstBlockOfIncompleteCounts(t *testing.T) {
 	for _, from := range []uint64{1, 4711} {
 		r := report{Status: message.Status{Ready: true}, Fairness: message.Fairness{FromHeight: from}}

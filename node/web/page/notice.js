@@ -57,6 +57,13 @@ export const Awaited = () => isEpochWaiting() && html`
     ${t("awaited", { names: staking.value?.awaited?.map(clean).join(", ") })}
   </div>`;
 
+export function EmptyRounds() {
+  const { emptyRounds, withholding } = status.value ?? {};
+  const cause = withholding && t("onlyAnnounced", { names: withholding.map(clean).join(t("comma")) });
+
+  return emptyRounds && !stale.value && html`<p class="caution" role="status">${t("emptyRounds")} ${cause}</p>`;
+}
+
 /**
  * Shows a text or an error.
  * @param {{ value: unknown }} props

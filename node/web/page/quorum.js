@@ -1,5 +1,6 @@
 // Whether enough stake can vote for a block. The node decides who counts, as it does for posnet status.
 import { head, isHalted, staking, stale, status, validators } from "./live.js";
+import { EmptyRounds } from "./notice.js";
 import { MissingVotes } from "./rounds.js";
 import { hasText, number, t } from "./text.js";
 import { quorumText } from "./timeline.js";
@@ -63,6 +64,7 @@ export function Quorum({ children }) {
     <${Card} title=${t("quorum")} action=${link}>
       <${StakeBar} segments=${segments} mark=${{ at: twoThirds(s.totalStake), label: t("twoThirds") }} />
       <p>${quorumText(s)} ${outlook && t(outlook)} ${missing}</p>
+      <${EmptyRounds} />
       ${children ?? html`
         <ul class="voters">${voters.map((v) => html`<${Voter} key=${v.key} v=${v} />`)}</ul>`}
     <//>`;

@@ -3,6 +3,7 @@ import { useEffect, useState } from "./vendor.js";
 import { LaneLegend, Lanes, isCrowded } from "./lanes.js";
 import { Heading, Neighbors, blockLink } from "./layout.js";
 import { head, sinceAtNode } from "./live.js";
+import { EmptyRounds } from "./notice.js";
 import {
   RoundSentence, blockLetters, blockName, heightSummary, nameList, timeSpan, voteKinds, voteNotes, votesOf, withoutVote,
 } from "./roundtext.js";
@@ -176,6 +177,7 @@ export function RoundsView({ id }) {
     <${Heading} title=${title} lead=${heightSummary(data)} facts=${facts}>
       ${!id && html`<${Neighbors} view="rounds" height=${height} />`}
     <//>
+    ${state === "inProgress" && html`<${EmptyRounds} />`}
     ${hasContent && html`<${Card}><${RoundList} seen=${data} /><//>`}`;
 }
 
