@@ -119,6 +119,8 @@ func TestLostPaymentIsPaidOnce(t *testing.T) {
 	w.watcher.awaitText(sendAgain)
 	w.watcher.open(w.proxy.url + "#/wallet")
 	w.watcher.awaitText(sendAgain)
+	w.watcher.assertNoText(textOf(t, "en", "unconfirmed"))
+	w.watcher.assert("the form offers to send it again", `document.querySelector("form .unconfirmed button")`)
 	if n := w.merges.Load(); n > 0 {
 		t.Errorf("a tab has sent the payment of another tab %d times", n)
 	}
@@ -157,6 +159,9 @@ func TestOvertakenPaymentIsDroppedInAllTabs(t *testing.T) {
 	for _, p := range []*tab{w.watcher, w.sender} {
 		p.awaitText(`\s995 tokens.*→ dev2\s+5\s+✓\s*In the pool\s+✓\s*Final\s+→ dev1\s+30\s+✕ Dropped`)
 	}
+
+	w.watcher.open(w.proxy.url + "?lang=zh#/wallet")
+	w.watcher.checkChinese(textOf(t, "zh", "overtaken"))
 }
 
 func TestPaymentsSurviveAnotherNetwork(t *testing.T) {

@@ -1,5 +1,6 @@
 // The part of the wallet that stakes tokens.
 import { useState } from "./vendor.js";
+import { balanceLimit, checkLimits, validatorLimit } from "./limits.js";
 import { status } from "./live.js";
 import { Awaited, Message, isEpochWaiting } from "./notice.js";
 import { PayButton, Unconfirmed } from "./paybutton.js";
@@ -9,15 +10,16 @@ import { Card, Participant, allValidators, html } from "./ui.js";
 
 /** @import { Delegation } from "./client.js" */
 
-/** @param {{ delegations: Delegation[], head: number, epochEnd: number }} props */
-export const Delegations = ({ delegations, head, epochEnd }) => delegations.length > 0 && html`
+/** @param {{ delegations: Delegation[], head: number, epochEnd: number, nonce: number }} props */
+export const Delegations = ({ delegations, head, epochEnd, nonce }) => delegations.length > 0 && html`
   <${Card} title=${t("stake.delegations")}>
     <${Awaited} />
-    ${delegations.map((d) => html`<${Position} key=${d.validator} ...${d} head=${head} epochEnd=${epochEnd} />`)}
+    ${delegations.map((d) => html`
+      <${Position} key=${d.validator} ...${d} head=${head} epochEnd=${epochEnd} nonce=${nonce} />`)}
   <//>`;
 
-/** @param {{ balance: number }} props */
-export function StakeForm({ balance }) {
+/** @param {{ balance: number, nonce: number }} props */
+export function StakeForm({ balance, nonce }) {
   const active = allValidators.value.filter((v) => v.state === "active");
   const blocks = number(status.value?.params.staking?.unbondingBlocks ?? 0);
 
@@ -26,8 +28,13 @@ export function StakeForm({ balance }) {
     event.preventDefault();
     const form = event.currentTarget;
     const amount = Number(form.stake.value);
+    const validator = form.validator.value;
 
-    pay((network, options) => network.delegate(ensureKey(), form.validator.value, amount, options), "stake", form);
+    const room = active.find((v) => v.key === validator)?.delegationRoom ?? Infinity; // an older node has none
+    const limits = [balanceLimit(balance), validatorLimit("delegate", validator, room)];
+    if (!checkLimits({ place: "stake", amount, nonce }, limits)) return;
+
+    pay((network, options) => network.delegate(ensureKey(), validator, amount, options), "stake", form);
   };
 
   return html`
@@ -54,7 +61,7 @@ export function StakeForm({ balance }) {
     <//>`;
 }
 
-/** @param {Delegation & { head: number, epochEnd: number }} d */
+/** @param {Delegation & { head: number, epochEnd: number, nonce: number }} d */
 function Position(d) {
   const available = d.tokens - d.exiting + d.pending;
   const isRefused = d.state === "banned" || d.state === "removed";
@@ -76,12 +83,13 @@ function Position(d) {
         ${row(isRefused ? t("refundsLater") : atEpochEnd("bondsAt", "stake.pending"), d.pending)}
         ${d.unbonding.map((u) => row(t("returnsAt", until(u.due)), u.amount))}
       </dl>
-      ${available > 0 && d.state !== "removed" && html`<${ExitForm} validator=${d.validator} available=${available} />`}
+      ${available > 0 && d.state !== "removed" && html`
+        <${ExitForm} validator=${d.validator} available=${available} nonce=${d.nonce} />`}
     </div>`;
 }
 
-/** @param {{ validator: string, available: number }} props */
-function ExitForm({ validator, available }) {
+/** @param {{ validator: string, available: number, nonce: number }} props */
+function ExitForm({ validator, available, nonce }) {
   const [isAll, setAll] = useState(false);
 
   /** @param {SubmitEvent & { currentTarget: HTMLFormElement }} event */
@@ -89,6 +97,9 @@ function ExitForm({ validator, available }) {
     event.preventDefault();
     const form = event.currentTarget;
     const amount = isAll ? "all" : Number(form.exit.value);
+
+    const limit = validatorLimit("undelegate", validator, available);
+    if (!checkLimits({ place: validator, amount, nonce }, [limit])) return;
 
     pay((network, options) => network.undelegate(ensureKey(), validator, amount, options), validator, form);
   };

@@ -1,6 +1,6 @@
 // The parts that each place of the wallet shows while its payments wait.
 import { stale } from "./live.js";
-import { openRecords, waiting } from "./payments.js";
+import { openPayments, resume, waiting } from "./payments.js";
 import { number, t } from "./text.js";
 import { html } from "./ui.js";
 import { WaitButton } from "./waitbutton.js";
@@ -19,7 +19,19 @@ export const PayButton = ({ place, disabled, ...rest }) => html`
  * @param {{ place: string }} props
  */
 export function Unconfirmed({ place }) {
-  const amounts = openRecords(place).map(amountOf).join(" + ");
+  const open = openPayments(place);
+  const missing = open.filter((p) => p.state === "missing");
+  const unknown = open.filter((p) => p.state === "unknown");
+  const onTheirWay = open.filter((p) => p.state === "sending" || p.state === "pooled");
 
-  return html`<p class="unconfirmed" role="status">${amounts && t("unconfirmed", { amounts })}</p>`;
+  /** @type {(key: string, list: typeof open) => unknown} */
+  const line = (key, list) => list.length > 0 && html`
+    <div>${t(key, { amounts: list.map((p) => amountOf(p.pending.record)).join(" + ") })}</div>`;
+  const sendAgain = () => missing.forEach((p) => resume(p.pending));
+
+  return html`
+    <div class="unconfirmed" role="status">
+      ${line("unconfirmed", onTheirWay)}${line("unconfirmedUnknown", unknown)}${line("unconfirmedMissing", missing)}
+      ${missing.length > 0 && html`<button type="button" class="button" onClick=${sendAgain}>${t("sendAgain")}</button>`}
+    </div>`;
 }

@@ -18,6 +18,7 @@ import { t } from "./text.js";
  * @property {Outcome["state"] | "sending" | "pooled" | "missing" | "reverted"} state
  *   missing: the node lacks the record, and this tab does not send it. reverted: a revert has discarded it.
  * @property {string} [reason]
+ * @property {string} [reasonCode]
  */
 /** @typedef {Standing & { pending: Pending }} Payment */
 
@@ -47,6 +48,14 @@ export const showMessage = (place, value) => {
   messages.value = { ...messages.value, [place]: value };
 };
 
+/**
+ * An error under another form would seem to be about the same payment.
+ * @type {(place: string, value: unknown) => void}
+ */
+export const showOnlyMessage = (place, value) => {
+  messages.value = { [place]: value };
+};
+
 /** @type {(place: string, value: boolean) => void} */
 const setWaiting = (place, value) => {
   waiting.value = { ...waiting.value, [place]: value };
@@ -71,11 +80,11 @@ export const dropError = (reason = "") => new RejectedError(409, reason, "Reject
 const standings = signal(/** @type {Record<string, Standing>} */ ({}));
 
 /** @type {(pending: Pending, standing: Standing, history?: string) => void} */
-function report(pending, { state, reason }, history = historyOf(pending)) {
+function report(pending, { state, reason, reasonCode }, history = historyOf(pending)) {
   const isFinal = state === "committed" || state === "dropped";
-  if (isFinal && history === historyOf(pending)) finishPayment(pending.id, { state, reason });
+  if (isFinal && history === historyOf(pending)) finishPayment(pending.id, { state, reason, reasonCode });
 
-  standings.value = { ...standings.value, [`${history}/${pending.id}`]: { state, reason } };
+  standings.value = { ...standings.value, [`${history}/${pending.id}`]: { state, reason, reasonCode } };
 }
 
 /** @param {Payment} payment */
@@ -103,11 +112,17 @@ function placeOf(record) {
 }
 
 /**
- * Returns the records of a place that are not final, the oldest first.
+ * Returns the payments of a place that are not final, the oldest first.
  * @param {string} place
  */
-export const openRecords = (place) =>
-  payments.value.filter(isOpen).map((p) => p.pending.record).filter((record) => placeOf(record) === place).reverse();
+export const openPayments = (place) =>
+  payments.value.filter((p) => isOpen(p) && placeOf(p.pending.record) === place).reverse();
+
+/**
+ * Returns the text for a payment that another record has overtaken.
+ * @param {Standing} standing
+ */
+export const overtakenText = ({ reasonCode }) => (reasonCode === "NonceConflict" ? t("overtaken") : "");
 
 const network = new Network(undefined, { timeout: Infinity });
 /** @type {Set<string>} The ids of the records that network follows. */
@@ -172,7 +187,7 @@ export async function pay(send, place, form) {
     },
   };
 
-  messages.value = {}; // an error under another form would seem to be about this payment
+  showOnlyMessage(place, "");
   setWaiting(place, true);
 
   let outcome = await send(network, options).catch((error) => {
@@ -183,7 +198,7 @@ export async function pay(send, place, form) {
   if (signed && outcome?.id === signed.id) report(signed, outcome);
   else if (signed) outcome = await resume(signed); // the client has given up this record, and wanted to sign another
 
-  if (outcome?.state === "dropped") showMessage(place, dropError(outcome.reason));
+  if (outcome?.state === "dropped") showMessage(place, overtakenText(outcome) || dropError(outcome.reason));
 }
 
 /**

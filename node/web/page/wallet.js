@@ -1,13 +1,14 @@
 // The view Wallet.
 import { useEffect, useState } from "./vendor.js";
-import { GENESIS } from "./client.js";
+import { GENESIS, isKeyed, isPublicKey } from "./client.js";
 import { HoldingFigures, useHoldings } from "./holdings.js";
 import { NextBlock } from "./home.js";
 import { tokens } from "./layout.js";
+import { balanceLimit, checkLimits } from "./limits.js";
 import { staking, stale, status } from "./live.js";
 import { Message } from "./notice.js";
 import { PayButton, Unconfirmed, amountOf } from "./paybutton.js";
-import { ensureKey, key, messages, pay, payments, resume, showMessage } from "./payments.js";
+import { ensureKey, key, messages, overtakenText, pay, payments, resume, showOnlyMessage } from "./payments.js";
 import { isProjector } from "./projector.js";
 import { Delegations, StakeForm } from "./delegations.js";
 import { short } from "./shortids.js";
@@ -16,6 +17,7 @@ import { multilineText } from "./transfers.js";
 import { Card, Copy, CopyButton, Progress, accountName, explain, findAccount, html, useNode } from "./ui.js";
 
 /** @import { Payment } from "./payments.js" */
+/** @typedef {{ balance: number, nonce: number }} Funds */
 
 const gift = 1000; // tokens of one request, if the faucet gives so many
 
@@ -55,38 +57,60 @@ export function GetTokens({ view }) {
 
 const maxDataBytes = () => status.value?.params.maxDataBytes ?? 0;
 
-/** @param {SubmitEvent & { currentTarget: HTMLFormElement }} event */
-function send(event) {
+/**
+ * Returns the account that a text names, or the key of the text that says why it cannot receive tokens.
+ * @param {string} text
+ * @returns {{ receiver: string } | { refusal: string }}
+ */
+function findReceiver(text) {
+  const allowsUUID = status.value?.params.openAccounts;
+  const noAccount = { refusal: allowsUUID ? "noOpenAccount" : "noAccount" };
+
+  try {
+    const receiver = findAccount(text);
+    if (!isKeyed(receiver)) return allowsUUID ? { receiver } : noAccount;
+
+    return isPublicKey(receiver) ? { receiver } : { refusal: "mistypedAccount" };
+  } catch {
+    return noAccount;
+  }
+}
+
+/**
+ * @param {SubmitEvent & { currentTarget: HTMLFormElement }} event
+ * @param {Funds} funds
+ */
+function send(event, { balance, nonce }) {
   event.preventDefault();
 
   const form = event.currentTarget;
   const amount = Number(form.amount.value);
   const data = new TextEncoder().encode(form.data?.value ?? "");
+  const found = findReceiver(form.receiver.value.trim());
 
-  let receiver = "";
-  try {
-    receiver = findAccount(form.receiver.value.trim());
-  } catch {
-    showMessage("send", t(status.value?.params.openAccounts ? "noOpenAccount" : "noAccount"));
-    return;
-  }
-
-  if (data.length > maxDataBytes()) {
-    showMessage("send", t("dataTooLong", { size: number(data.length), limit: number(maxDataBytes()) }));
+  if ("refusal" in found) {
+    showOnlyMessage("send", t(found.refusal));
+  } else if (data.length > maxDataBytes()) {
+    showOnlyMessage("send", t("dataTooLong", { size: number(data.length), limit: number(maxDataBytes()) }));
   } else if (!amount && !data.length) {
-    showMessage("send", t("nothingToSend"));
-  } else {
+    showOnlyMessage("send", t("nothingToSend"));
+  } else if (checkLimits({ place: "send", amount, nonce }, [balanceLimit(balance)])) {
+    const { receiver } = found;
     pay((network, options) => network.transfer(ensureKey(), receiver, amount, { ...options, data }), "send", form);
   }
 }
 
-/** @param {{ balance: number }} props */
-function Transfer({ balance }) {
+/** @param {Funds} funds */
+function Transfer(funds) {
+  const { balance } = funds;
   const least = maxDataBytes() ? 0 : 1;
+
+  /** @param {SubmitEvent & { currentTarget: HTMLFormElement }} event */
+  const submit = (event) => send(event, funds);
 
   return html`
     <${Card} title=${t("sendTokens")}>
-      <form class="fields" onSubmit=${send}>
+      <form class="fields" onSubmit=${submit}>
         <label class="long">
           ${t("receiver")}
           <input name="receiver" required autocomplete="off" autocapitalize="off" spellcheck=${false}
@@ -141,7 +165,7 @@ export function Wallet() {
     <div class="columns ${isRuleFirst ? "reordered" : ""}">
       <div>
         ${data?.delegations && html`<${Delegations} ...${data} /><${StakeForm} ...${data} />`}
-        <${Transfer} balance=${data?.balance ?? 0} />
+        <${Transfer} balance=${data?.balance ?? 0} nonce=${data?.nonce ?? 0} />
         ${list.length > 0 && html`
           <${Card} title=${t("sentRecords")}>${list.map((p) => html`<${Sent} key=${p.pending.id} ...${p} />`)}<//>`}
       </div>
@@ -177,12 +201,13 @@ function Reason({ id, message, fallback }) {
   return explain({ message, reason: code ?? fallback });
 }
 
-/** @param {Payment} props */
-function State({ pending, state, reason }) {
+/** @param {Payment} payment */
+function State(payment) {
+  const { pending, state, reason } = payment;
   const fallback = state === "dropped" ? "Rejected" : "Waiting";
   const why = reason && html`<${Reason} id=${pending.id} message=${reason} fallback=${fallback} />`;
 
-  if (state === "dropped") return html`<p class="bad">✕ ${t("dropped")} ${why}</p>`;
+  if (state === "dropped") return html`<p class="bad">✕ ${t("dropped")} ${overtakenText(payment) || why}</p>`;
   if (state === "committed") return html`<${Progress} state=${state} />`;
   if (state === "unknown" || stale.value) return html`<p>${t("outcomeUnknown")}</p>`;
   if (state === "sending") return html`<p>${t("sending")}</p>`;
@@ -198,12 +223,12 @@ function State({ pending, state, reason }) {
 }
 
 /** @param {Payment} props */
-const Sent = ({ pending, pending: { id, record }, state, reason }) => html`
+const Sent = ({ pending, pending: { id, record }, ...standing }) => html`
   <div class="sent">
     <p>
       <a href=${`#/record/${id}`}>${describe(record)}</a>
       ${"data" in record && record.data && html`<bdi>${clean(multilineText(record.data) ?? record.data)}</bdi>`}
       <b>${amountOf(record)}</b>
     </p>
-    <${State} pending=${pending} state=${state} reason=${reason} />
+    <${State} pending=${pending} ...${standing} />
   </div>`;
