@@ -23,7 +23,7 @@ func TestCommands(t *testing.T) {
 	t.Parallel()
 
 	pages := map[string]int{
-		"getting-started.md": 8, "teach.md": 1, "break.md": 1, "build.md": 1, "staking.md": 8, "node.md": 5, "pruning.md": 3,
+		"getting-started.md": 14, "teach.md": 1, "break.md": 1, "build.md": 1, "staking.md": 8, "node.md": 5, "pruning.md": 3,
 		"cli.md": 4, "accounts.md": 5, "local-networks.md": 2,
 	}
 	for page, least := range pages {
@@ -65,6 +65,7 @@ func runPage(t *testing.T, page string, commands []manualtest.Command, dir strin
 	defer s.stopNetwork()
 
 	for _, c := range commands {
+		s.mayFail = shownFailure.MatchString(c.Shown)
 		if !laggingQuery.MatchString(c.Line) {
 			checkOutput(t, c, s.execute(c.Line))
 			continue
@@ -73,6 +74,8 @@ func runPage(t *testing.T, page string, commands []manualtest.Command, dir strin
 		await.NoError(t, "the output in "+page, func() error { return compareOutput(c, s.execute(c.Line)) })
 	}
 }
+
+var shownFailure = regexp.MustCompile(`(?m)^(Failed|Error): `)
 
 // laggingQuery matches the commands that change nothing, and whose result can lag on a busy host: it depends on
 // reports of peers, on an index, or on evidence that has yet to reach a block.
@@ -83,7 +86,7 @@ type shell struct {
 	t            *testing.T
 	program, dir string
 	isRunning    bool // a network may run
-	mayFail      bool // the page shows the exit code 1 of a failed test
+	mayFail      bool // the page shows a failed test or an error
 }
 
 // execute runs a command of a page, and returns its output.
@@ -141,7 +144,7 @@ func (s *shell) run(args ...string) string {
 	cmd.Stderr = &out
 
 	err := cmd.Run()
-	isShownFailure := s.mayFail && cmd.ProcessState.ExitCode() == 1
+	isShownFailure := s.mayFail && cmd.ProcessState.ExitCode() > 0
 	if err != nil && !isShownFailure {
 		s.t.Fatalf("posnet %s: %v\n%s", strings.Join(args, " "), err, out.String())
 	}

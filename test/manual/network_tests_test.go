@@ -86,14 +86,14 @@ func runExperiments(t *testing.T, path string) {
 	}
 }
 
-// expectLines runs a command, which must print each line that a page shows.
+// expectLines runs a command, which must print each line that a page shows. A line can end early with "…".
 func (s *shell) expectLines(command, shown string) {
 	s.t.Helper()
 
 	s.mayFail = strings.Contains(shown, "\nFailed: ")
 	output := s.execute(command)
 	for line := range strings.Lines(shown) {
-		if line != "…\n" && !strings.Contains(output, line) {
+		if !strings.Contains(output, strings.TrimSuffix(line, "…\n")) {
 			s.t.Errorf("posnet %s does not print\n%s\nbut\n%s", command, line, output)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 
 	"sigs.k8s.io/yaml"
 
+	"github.com/posnet/posnet/config/samples"
 	"github.com/posnet/posnet/internal/manifest"
 	"github.com/posnet/posnet/internal/testkits/manualtest"
 )
@@ -66,29 +67,34 @@ func splitReadme(t *testing.T) (firstNetworks, classroom *manualtest.Page) {
 	return manualtest.Parse(t, readme, text[:start]), manualtest.Parse(t, readme, text[start:])
 }
 
-// TestReadmeCommands runs the commands for the first networks in their order. It then repeats them with the README's
-// manifest in place of the built-in network, because a reader tries the first commands on that network, too.
+// TestReadmeCommands runs the commands before the dialogues in their order, with the files that the README shows.
 func TestReadmeCommands(t *testing.T) {
 	t.Parallel()
 
-	example := manualtest.Read(t, readme).First("yaml", manifestStart)
+	page, _ := splitReadme(t)
+	s := &shell{t: t, program: buildPosnet(t), dir: t.TempDir()}
+	defer s.stopNetwork()
 
-	firstNetworks, _ := splitReadme(t)
+	if err := os.CopyFS(filepath.Join(s.dir, "config", "samples"), samples.Files); err != nil {
+		t.Fatal(err)
+	}
+	for _, example := range page.Blocks("yaml", manifestStart) {
+		s.saveTest(example.Code)
+	}
 
-	for name, files := range map[string][]string{
-		"as written":   {"alpha.yaml"},
-		"own manifest": {"alpha.yaml", "posnet.yaml"},
-	} {
-		t.Run(name, func(t *testing.T) {
-			dir := t.TempDir()
-			for _, file := range files {
-				if err := os.WriteFile(filepath.Join(dir, file), []byte(example.Code), 0o600); err != nil {
-					t.Fatal(err)
-				}
-			}
+	// A reader tries the first commands on the README's own network, too.
+	commands := page.PosnetCommands()
+	up, send, simulations := commands[0], commands[1], commands[2:]
+	for _, c := range []manualtest.Command{up, send, {Line: "up -f alpha.yaml"}, send} {
+		checkOutput(t, c, s.execute(c.Line))
+	}
+	s.stopNetwork()
 
-			runPage(t, "README.md", firstNetworks.PosnetCommands(), dir, 5)
-		})
+	if len(simulations) < 2 {
+		t.Fatal("the README lacks a test or an experiment")
+	}
+	for _, c := range simulations {
+		s.expectLines(c.Line, c.Shown)
 	}
 }
 

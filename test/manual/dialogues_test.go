@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/internal/testkits/await"
+	"github.com/posnet/posnet/internal/testkits/manualtest"
 	"github.com/posnet/posnet/internal/testkits/programtest"
 	"github.com/posnet/posnet/internal/testkits/suitetest"
 	"github.com/posnet/posnet/node/config"
@@ -25,19 +26,24 @@ var (
 	chainQuery = regexp.MustCompile(`^posnet call( pool| blocks)+$`)
 )
 
-// TestReadmeClassroom runs the README's commands for the sample classroom with bash, Node and nc, and checks what they
+// TestDialogues runs the commands for the sample classroom with bash, Node and nc, and checks what they
 // print. Only the ports differ from the text.
-func TestReadmeClassroom(t *testing.T) {
+func TestDialogues(t *testing.T) {
 	t.Parallel()
 	suitetest.NeedProgram(t, "node")
 	suitetest.NeedProgram(t, "nc")
 
-	r := &readmeReader{shell: shell{t: t, program: buildPosnet(t), dir: t.TempDir()}}
+	_, short := splitReadme(t)
+	for name, page := range map[string]*manualtest.Page{"README": short, "manual": manualtest.Read(t, docsDir+"dialogues.md")} {
+		t.Run(name, func(t *testing.T) { runDialogues(t, page) })
+	}
+}
+
+func runDialogues(t *testing.T, page *manualtest.Page) {
+	r := &dialogueReader{shell: shell{t: t, program: buildPosnet(t), dir: t.TempDir()}}
 	defer r.stopNetwork()
 
-	_, page := splitReadme(t)
 	blocks := page.All()
-
 	for len(blocks) > 0 {
 		block := blocks[0]
 		blocks = blocks[1:]
@@ -54,17 +60,17 @@ func TestReadmeClassroom(t *testing.T) {
 	}
 }
 
-// readmeReader copies commands into a terminal.
-type readmeReader struct {
+// dialogueReader copies commands into a terminal.
+type dialogueReader struct {
 	shell
 	assignments string // repeated before each command, because each gets a new bash
 }
 
-// runScript compares the output of all commands of an sh block with the one that the README shows.
-func (r *readmeReader) runScript(script, shown string) {
+// runScript compares the output of all commands of an sh block with the one that the page shows.
+func (r *dialogueReader) runScript(script, shown string) {
 	r.t.Helper()
 
-	commands := shellCommand.FindAllString(script, -1)
+	commands := shellCommand.FindAllString(strings.ReplaceAll(script, "bin/posnet ", "posnet "), -1)
 	last := commands[len(commands)-1]
 
 	var earlier strings.Builder
@@ -75,20 +81,20 @@ func (r *readmeReader) runScript(script, shown string) {
 	finish := func() error {
 		output := withoutTransientNotes(earlier.String() + r.runCommand(last))
 		if !matchesShown(shown, output) {
-			return fmt.Errorf("%sprints\n%s\nbut the README shows\n%s", script, output, shown)
+			return fmt.Errorf("%sprints\n%s\nbut the page shows\n%s", script, output, shown)
 		}
 
 		return nil
 	}
 
 	if chainQuery.MatchString(last) {
-		await.NoError(r.t, "the output in README.md", finish)
+		await.NoError(r.t, "the output on the page", finish)
 	} else if err := finish(); err != nil {
 		r.t.Fatal(err)
 	}
 }
 
-func (r *readmeReader) runCommand(command string) (output string) {
+func (r *dialogueReader) runCommand(command string) (output string) {
 	r.t.Helper()
 
 	if strings.HasPrefix(command, "posnet up ") {
@@ -111,7 +117,7 @@ func (r *readmeReader) runCommand(command string) (output string) {
 }
 
 // runDialogue starts the command of a console block, and ends it after the last line of the block.
-func (r *readmeReader) runDialogue(transcript string) {
+func (r *dialogueReader) runDialogue(transcript string) {
 	r.t.Helper()
 
 	ctx, cancel := context.WithTimeout(r.t.Context(), await.Timeout)
@@ -142,7 +148,7 @@ func (r *readmeReader) runDialogue(transcript string) {
 }
 
 // bash prepares a command with the ports of the running network. With exec, the end of ctx kills the command itself.
-func (r *readmeReader) bash(ctx context.Context, command string) *exec.Cmd {
+func (r *dialogueReader) bash(ctx context.Context, command string) *exec.Cmd {
 	r.t.Helper()
 
 	var alice struct{ Listen config.Listen }
