@@ -149,15 +149,15 @@ func validatorIssues(s *state.Observed, d *state.Desired) []conditions.Issue {
 
 // allBlockers returns what prevents the network from matching its spec.
 func allBlockers(s *state.Observed, d *state.Desired, out *state.Outcome) []conditions.Issue {
-	if out.IsResetDue { // it repairs the old chain, and a stall would make its command or deployment fail
-		return nil
+	if out.AwaitsReset { // it repairs the old chain, whose damage must not make its command or deployment fail
+		return out.ResetBlockers
 	}
 
 	blockers := slices.Clone(out.Blockers)
 	if s.Keys.Genesis == nil { // then no object can change
 		blockers = append(blockers, s.KeyIssues(d)...)
 	}
-	if changes, differs := immutableChanges(s); differs && !s.Network.Spec.Paused && !s.Reset.IsRequested() {
+	if changes, differs := immutableChanges(s); differs && !s.Network.Spec.Paused {
 		// It goes first, because the schema admits the revert only while a condition has this reason.
 		blockers = slices.Insert(blockers, 0, conditions.Issue{Reason: conditions.ReasonGenesisMismatch, Message: changes})
 	}

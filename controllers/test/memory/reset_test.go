@@ -244,6 +244,11 @@ func TestResetRepairs(t *testing.T) {
 
 			c.reconciler.Settings.ReplaceOnDrain = false
 			c.requestReset()
+			c.edit(func(s *v1alpha1.PosNetworkSpec) { s.Reset.Snapshot = "coming" })
+			c.reconcile()
+			c.wantNotStalled()
+
+			c.edit(func(s *v1alpha1.PosNetworkSpec) { s.Reset.Snapshot = "" })
 			old, status := c.chainObjects(), c.network().Status
 			c.reconcile()
 
