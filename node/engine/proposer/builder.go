@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/posnet/posnet/internal/basics/clock"
@@ -61,7 +62,7 @@ type Config struct {
 // Builder decides whether this validator has a block to propose, and builds it. Only the main loop may call it.
 type Builder struct {
 	Config
-	candidateReady bool // as the core knows it
+	candidateReady atomic.Bool // as the core knows it
 }
 
 // Build builds a block for the winner of a round, unless there is no reason for one.

@@ -6,12 +6,13 @@ import (
 	"github.com/posnet/posnet/node/types"
 )
 
-// HasCandidate reports whether there is a reason for a block of this validator, as the core knows it.
-func (b *Builder) HasCandidate() bool { return b.candidateReady }
+// HasCandidate reports whether there is a reason for a block of this validator, as the core knows it. It is safe for
+// concurrent use.
+func (b *Builder) HasCandidate() bool { return b.candidateReady.Load() }
 
 // StartHeight forgets the candidate of the previous height, as the core does.
 func (b *Builder) StartHeight() {
-	b.candidateReady = false
+	b.candidateReady.Store(false)
 	b.Alarm.cancel()
 }
 
@@ -19,7 +20,7 @@ func (b *Builder) StartHeight() {
 // there is one, more records do not change that, but time may: the rule is evaluated again only if force
 // is set.
 func (b *Builder) Evaluate(force bool) {
-	if b.candidateReady && !force {
+	if b.HasCandidate() && !force {
 		return
 	}
 
@@ -29,8 +30,7 @@ func (b *Builder) Evaluate(force bool) {
 		b.Alarm.cancel()
 	}
 
-	if ready != b.candidateReady {
-		b.candidateReady = ready
+	if wasReady := b.candidateReady.Swap(ready); ready != wasReady {
 		b.Step(consensus.CandidateReady{Ready: ready})
 	}
 }
