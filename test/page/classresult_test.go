@@ -75,18 +75,7 @@ func TestSecondRoundCountsTheNewGuests(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 
-			p, d := newTab(t), startGuestDraw(t, withRule("pool.size >= 3"))
-			p.resize(screens[0])
-			p.open(d.url())
-			d.enter(100, 100, 100, 7)
-			p.awaitAudit(d.play(60))
-
-			d.node.Stop() // as when the teacher closes and opens the draw
-			d.node.Start()
-			d.api = d.node.Dial()
-			p.awaitText(fmt.Sprintf(`Height\s+%d\s`, d.awaitStandstill()))
-			p.awaitAudit(d.status().Height)
-
+			p, d := playFirstRound(t)
 			p.click("Count from now")
 			p.setHidden(isHidden)
 			d.join(50, 5)
@@ -106,6 +95,40 @@ func TestSecondRoundCountsTheNewGuests(t *testing.T) {
 			d.checkResult(p)
 		})
 	}
+}
+
+func TestSecondClassStaysOutOfTheFirstResult(t *testing.T) {
+	t.Parallel()
+
+	p, d := playFirstRound(t)
+	p.setHidden(true)
+	d.join(50, 50, 50, 5)
+	d.play(10)
+	p.setHidden(false)
+
+	d.checkResult(p)
+	p.assertNoText(`Balance 50\s`)
+}
+
+// playFirstRound ends with an idle chain, after the teacher has closed and opened the draw.
+func playFirstRound(t *testing.T) (*tab, *guestDraw) {
+	t.Helper()
+
+	p, d := newTab(t), startGuestDraw(t, withRule("pool.size >= 3"))
+	p.resize(screens[0])
+	p.open(d.url())
+	d.enter(100, 100, 100, 7)
+	p.awaitAudit(d.play(70))
+
+	d.node.Stop()
+	d.node.Start()
+	d.api = d.node.Dial()
+
+	height := d.awaitStandstill()
+	p.awaitText(fmt.Sprintf(`Height\s+%d\s`, height))
+	p.awaitAudit(height)
+
+	return p, d
 }
 
 // awaitStandstill waits until the chain is idle after the guests have left, and returns its height.

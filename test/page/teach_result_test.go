@@ -202,3 +202,24 @@ func TestManyBalancesFitTheProjector(t *testing.T) {
 		t.Errorf("the page is %d pixels high, want at most %d", height, projector.height)
 	}
 }
+
+func TestTrialOfASecondClassDoesNotStopTheTally(t *testing.T) {
+	t.Parallel()
+
+	p := newTab(t)
+	p.open(serveModules(t) + "/vendor.js") // any page of the origin
+
+	var isKept bool
+	p.must(`
+		const { addReport, tally } = await import("/tally.js");
+		const group = (names, heights, won) => [...names].map((session) => ({ session, heights, won }));
+		const secondClass = (all) => ({ ...all, guests: all.guests.filter((g) => g.session > "4") });
+
+		let result = addReport(tally.value, { from: 1, draws: 100, guests: group("1234", 100, 20) }).next;
+		result = addReport(result, { from: 1, draws: 110, guests: group("abcd", 10, 2) }, secondClass).next;
+		return addReport(result, { from: 1, draws: 120, guests: group("ab", 20, 6) }, secondClass).hasClassLeft;`, &isKept)
+
+	if isKept {
+		t.Error("the result is kept after 16 wins")
+	}
+}

@@ -124,7 +124,7 @@ function skippedText() {
 }
 
 export function ClassResult() {
-  const { guests, isKept, hasEnded } = tally.value;
+  const { guests, isKept, hasEnded, from, height } = tally.value;
   if (!guests.length) return null;
 
   const groups = groupsOf(guests);
@@ -141,7 +141,7 @@ export function ClassResult() {
       <button class="button" disabled=${hasEnded && !isKept} onClick=${toggleCounting}>
         ${t(isKept ? "continueCount" : "keepResult")}
       </button>
-      <button class="button" onClick=${downloadResult}>${t("downloadCsv")}</button>
+      <button class="button" disabled=${height < from} onClick=${downloadResult}>${t("downloadCsv")}</button>
     </div>`;
 
   return html`

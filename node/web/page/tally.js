@@ -44,10 +44,13 @@ export const restart = computed(() => {
   return earlier && { from: earlier.height + 1, isApplied };
 });
 
-const running = computed(() => {
+/** @param {Tally} all */
+function sinceRestart(all) {
   const { tally: earlier, isApplied } = baseline.value;
-  return earlier && isApplied ? subtract(counted.value, earlier) : counted.value;
-});
+  return earlier && isApplied ? subtract(all, earlier) : all;
+}
+
+const running = computed(() => sinceRestart(counted.value));
 
 /** The result that the page shows. */
 export const tally = computed(() => (kept.value.isKept ? kept.value : { ...running.value, isKept: false }));
@@ -70,6 +73,9 @@ function departedShare(guests) {
   return sum(guests, (g) => (g.left ? g.heights : 0)) / sum(guests, (g) => g.heights);
 }
 
+/** @type {(peak: number, guests: GuestStats[]) => boolean} */
+const isClass = (peak, guests) => peak >= minClass.guests && sum(guests, (g) => g.won) >= minClass.wins;
+
 /** @param {GuestStats} guest */
 const idOf = ({ session, balance }) => `${session}/${balance}`;
 
@@ -90,15 +96,16 @@ function subtract(all, earlier) {
   });
 
   /** @param {GuestStats} g */
-  const hadLeft = (g) => before.has(idOf(g)) && g.left && !g.won && g.heights <= drawsAfterLeaving;
-  const remaining = guests.filter((g) => !hadLeft(g));
+  const hasPlayed = (g) => g.won > 0 || g.heights > drawsAfterLeaving;
+  const remaining = guests.filter((g) => !g.left || hasPlayed(g) || !before.has(idOf(g)));
 
   // Without any guest, the page would hide the result and its buttons.
   return { ...all, from: earlier.height + 1, guests: remaining.length ? remaining : guests };
 }
 
 /**
- * Reports whether the node has deleted guests whose last draws the tally lacks. Those after their leaving do not matter.
+ * Reports whether the node has deleted guests whose last draws the tally lacks. It may lack the draws after a guest has
+ * left. The node's total of the guests' wins shows whether a deleted guest has won one of the missed draws.
  * @param {Tally} old
  * @param {Fairness} report
  */
@@ -108,8 +115,9 @@ function lacksDeletedGuests(old, { guests = [], guestsOmittedUntil = 0, others }
 
   const earlierWins = new Map(old.guests.map((g) => [idOf(g), g.won]));
   const reportedWins = sum(guests, (g) => g.won - (earlierWins.get(idOf(g)) ?? 0));
+  const hasMissedWins = old.guestWins !== others.won - reportedWins;
 
-  return missedDraws > drawsAfterLeaving || old.guestWins !== others.won - reportedWins;
+  return missedDraws > drawsAfterLeaving || hasMissedWins;
 }
 
 /**
@@ -139,9 +147,10 @@ const beginTally = ({ from, guestsFrom = from, guestsOmittedUntil }) =>
  * all blocks.
  * @param {Tally} old
  * @param {Fairness} report
+ * @param {(all: Tally) => Tally} [shownPart] leaves out an earlier class, for example
  * @returns {{ next: Tally, hasClassLeft?: boolean }}
  */
-export function addReport(old, report) {
+export function addReport(old, report, shownPart = (all) => all) {
   const { from, draws, guests } = report;
   const height = from + draws - 1; // it is lower while a restarted node repeats its count
   if (old.hasEnded || !guests || height <= old.height) return { next: old };
@@ -153,14 +162,15 @@ export function addReport(old, report) {
   const all = [...new Map(reports.map((g) => [idOf(g), g])).values()];
 
   const present = guests.filter((g) => !g.left).length;
-  const isClass = old.peak >= minClass.guests && sum(all, (g) => g.won) >= minClass.wins;
-  const hasClassLeft = isClass && 2 * present <= old.peak && departedShare(all) >= minDepartedShare;
+  const shown = shownPart({ ...old, guests: all }).guests;
+  const hasClass = isClass(old.peak, shown);
+  const hasClassLeft = hasClass && 2 * present <= old.peak && departedShare(shown) >= minDepartedShare;
 
   const next = {
     ...(hasBegun ? old : beginTally(report)),
     height,
     guests: longestStaying(all, maxGuests),
-    peak: isClass && !hasClassLeft ? Math.max(old.peak, present) : present,
+    peak: hasClass && !hasClassLeft ? Math.max(old.peak, present) : present,
     auditFrom: from,
     guestWins: report.others?.won,
   };
@@ -195,12 +205,16 @@ export function beginResult() {
 fairness.subscribe((report) => {
   if (!report) return;
 
-  const { next, hasClassLeft } = addReport(counted.value, report);
-  batch(() => {
-    if (next !== counted.value) counted.value = next;
+  const old = counted.value;
+  const { next, hasClassLeft } = addReport(old, report, sinceRestart);
 
-    // A count that has restarted since then is for the next class.
-    const showsThatClass = running.value.guests.some((g) => g.left && g.won > 0);
-    if (hasClassLeft && showsThatClass && !kept.value.isKept) keepResult();
+  // The page can miss the empty draw between two classes. The first one's result must not include the second.
+  const hasNewClass = (report.guestsFrom ?? 0) > old.height && !next.hasEnded;
+  const isReplaced = hasNewClass && isClass(old.peak, running.value.guests);
+
+  batch(() => {
+    if (isReplaced && !kept.value.isKept) keepResult();
+    if (next !== old) counted.value = next;
+    if (hasClassLeft && !kept.value.isKept) keepResult();
   });
 });
