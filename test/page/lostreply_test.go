@@ -96,7 +96,11 @@ func TestClosedDrawIsForgottenWhenTheNodeReturns(t *testing.T) {
 
 	// Opening the draw restarts the node.
 	closed.node.Stop()
+	closed.node.Config.GuestsClosed = false
 	closed.node.Start()
 	x.set(closed.node.Addresses().API, nil)
 	p.await("the refusal is gone", `!document.querySelector("main [role=alert]")`)
+
+	p.click("Enter the draw")
+	p.awaitText(ownGuest)
 }
