@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/posnet/posnet/api/v1alpha1"
+	"github.com/posnet/posnet/internal/testkits/testchain"
 )
 
 // submit fills the form that has the first field, sends it, and waits until its button is free again.
@@ -56,6 +57,7 @@ func TestWalletRefusesBeforeItSigns(t *testing.T) {
 
 	wantRefused("mistypedAccount", "", "receiver", strings.Repeat("f", 64), "amount", "1")
 	wantRefused("noAccount", "", "receiver", "123e4567-e89b-12d3-a456-426614174000", "amount", "1")
+	wantRefused("tooFewTokens", "900", "receiver", "dev1", "amount", "901")
 	wantRefused("validatorFull", "400", "stake", "401", "validator", alice)
 
 	wantSent("stake", "250", "validator", alice)
@@ -64,4 +66,29 @@ func TestWalletRefusesBeforeItSigns(t *testing.T) {
 
 	wantSent("exit", "60")
 	wantRefused("tooFewDelegated", "40", "exit", "41")
+}
+
+func TestWalletRefusesAnEighthUnbonding(t *testing.T) {
+	t.Parallel()
+
+	g := testchain.StakingGenesis()
+	g.Params.Staking.UnbondingBlocks = 1000
+	epoch := g.Params.Staking.EpochBlocks
+
+	c := testchain.New(g)
+	c.Add(c.Delegate("anna", "alice", 900))
+	for i := range uint64(7) {
+		c.AddUntil((i+1)*epoch + 2)
+		c.Add(c.Undelegate("anna", "alice", 10))
+	}
+	c.AddUntil(8*epoch + 2)
+
+	p := newTab(t)
+	p.open("http://" + serveChain(t, c, 1) + "/#/wallet")
+	p.awaitText("Create a key")
+	p.must(fmt.Sprintf(`localStorage["posnet/key"] = "%x"`, testchain.Key("anna").Seed()), nil)
+	p.click("Create a key")
+
+	p.submit("exit", "5")
+	p.awaitText(textOf(t, "en", "tooManyUnbondings"))
 }

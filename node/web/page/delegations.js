@@ -1,6 +1,6 @@
 // The part of the wallet that stakes tokens.
 import { useState } from "./vendor.js";
-import { balanceLimit, checkLimits, validatorLimit } from "./limits.js";
+import { balanceLimit, checkLimits, exitLimits, roomLimit } from "./limits.js";
 import { status } from "./live.js";
 import { Awaited, Message, isEpochWaiting } from "./notice.js";
 import { PayButton, Unconfirmed } from "./paybutton.js";
@@ -9,6 +9,7 @@ import { clean, number, t } from "./text.js";
 import { Card, Participant, allValidators, html } from "./ui.js";
 
 /** @import { Delegation } from "./client.js" */
+/** @import { Limit } from "./limits.js" */
 
 /** @param {{ delegations: Delegation[], head: number, epochEnd: number, nonce: number }} props */
 export const Delegations = ({ delegations, head, epochEnd, nonce }) => delegations.length > 0 && html`
@@ -31,7 +32,7 @@ export function StakeForm({ balance, nonce }) {
     const validator = form.validator.value;
 
     const room = active.find((v) => v.key === validator)?.delegationRoom ?? Infinity; // an older node has none
-    const limits = [balanceLimit(balance), validatorLimit("delegate", validator, room)];
+    const limits = [balanceLimit(balance), roomLimit(validator, room)];
     if (!checkLimits({ place: "stake", amount, nonce }, limits)) return;
 
     pay((network, options) => network.delegate(ensureKey(), validator, amount, options), "stake", form);
@@ -52,7 +53,7 @@ export function StakeForm({ balance, nonce }) {
           </select>
         </label>
         <label>
-          ${t("amount")}<input name="stake" type="number" inputmode="numeric" min="1" max=${balance} required />
+          ${t("amount")}<input name="stake" type="number" inputmode="numeric" min="1" required />
         </label>
         <${PayButton} place="stake" isPrimary disabled=${!balance}>${t("doDelegate")}<//>
         <${Unconfirmed} place="stake" />
@@ -84,12 +85,12 @@ function Position(d) {
         ${d.unbonding.map((u) => row(t("returnsAt", until(u.due)), u.amount))}
       </dl>
       ${available > 0 && d.state !== "removed" && html`
-        <${ExitForm} validator=${d.validator} available=${available} nonce=${d.nonce} />`}
+        <${ExitForm} validator=${d.validator} limits=${exitLimits(d, available)} nonce=${d.nonce} />`}
     </div>`;
 }
 
-/** @param {{ validator: string, available: number, nonce: number }} props */
-function ExitForm({ validator, available, nonce }) {
+/** @param {{ validator: string, limits: Limit[], nonce: number }} props */
+function ExitForm({ validator, limits, nonce }) {
   const [isAll, setAll] = useState(false);
 
   /** @param {SubmitEvent & { currentTarget: HTMLFormElement }} event */
@@ -97,9 +98,7 @@ function ExitForm({ validator, available, nonce }) {
     event.preventDefault();
     const form = event.currentTarget;
     const amount = isAll ? "all" : Number(form.exit.value);
-
-    const limit = validatorLimit("undelegate", validator, available);
-    if (!checkLimits({ place: validator, amount, nonce }, [limit])) return;
+    if (!checkLimits({ place: validator, amount, nonce }, limits)) return;
 
     pay((network, options) => network.undelegate(ensureKey(), validator, amount, options), validator, form);
   };
@@ -108,7 +107,7 @@ function ExitForm({ validator, available, nonce }) {
     <form class="fields" onSubmit=${undelegate} onReset=${() => setAll(false)}>
       <label>
         ${t("amount")}
-        <input name="exit" type="number" inputmode="numeric" min="1" max=${available} required disabled=${isAll} />
+        <input name="exit" type="number" inputmode="numeric" min="1" required disabled=${isAll} />
       </label>
       <label class="filter">
         <input name="all" type="checkbox" checked=${isAll} onChange=${() => setAll(!isAll)} />${t("chooseAll")}

@@ -3,53 +3,68 @@ import { payments, showOnlyMessage } from "./payments.js";
 import { t } from "./text.js";
 import { sum } from "./ui.js";
 
-/** @import { Pending } from "./client.js" */
+/** @import { Delegation, Pending } from "./client.js" */
+/** @typedef {Pending["record"]} SignedRecord */
 
 /**
  * @typedef {object} Limit
- * @property {string} text the key of the refusal
+ * @property {string} textKey of the refusal
  * @property {number} tokens the limit after the newest block
- * @property {(record: Pending["record"]) => boolean} isUsedBy
+ * @property {(record: SignedRecord) => boolean} isUsedBy
  */
 
-/**
- * @param {number} balance
- * @returns {Limit}
- */
-export const balanceLimit = (balance) =>
-  ({ text: "tooFewTokens", tokens: balance, isUsedBy: (record) => record.type !== "undelegate" });
+/** A rule of the protocol: an account's unbondings with one validator can be of so many epochs. */
+const maxUnbondings = 7;
+
+/** @type {(type: string, validator: string) => Limit["isUsedBy"]} */
+const isRecordFor = (type, validator) => (record) =>
+  record.type === type && "validator" in record && record.validator === validator;
+
+/** @param {SignedRecord} record */
+const spends = (record) => ("receiver" in record ? record.receiver !== record.sender : record.type === "delegate");
+
+/** @type {(balance: number) => Limit} */
+export const balanceLimit = (balance) => ({ textKey: "tooFewTokens", tokens: balance, isUsedBy: spends });
+
+/** @type {(validator: string, room: number) => Limit} */
+export const roomLimit = (validator, room) =>
+  ({ textKey: "validatorFull", tokens: room, isUsedBy: isRecordFor("delegate", validator) });
 
 /**
- * @param {"delegate" | "undelegate"} type
- * @param {string} validator
- * @param {number} tokens
- * @returns {Limit}
+ * @param {Delegation} delegation
+ * @param {number} available its tokens that are not exiting yet
+ * @returns {Limit[]}
  */
-export const validatorLimit = (type, validator, tokens) => ({
-  text: type === "delegate" ? "validatorFull" : "tooFewDelegated",
-  tokens,
-  isUsedBy: (record) => record.type === type && "validator" in record && record.validator === validator,
-});
+export function exitLimits({ validator, unbonding, exiting, pending }, available) {
+  const isUsedBy = isRecordFor("undelegate", validator);
+  const limits = [{ textKey: "tooFewDelegated", tokens: available, isUsedBy }];
+
+  // Pending tokens return at once, without an unbonding.
+  const needsAnotherUnbonding = unbonding.length >= maxUnbondings && !exiting;
+  if (needsAnotherUnbonding) limits.push({ textKey: "tooManyUnbondings", tokens: pending, isUsedBy });
+
+  return limits;
+}
 
 /**
  * Reports whether an amount fits all limits after the wallet's records in the pool. If not, it shows the refusal.
  * @param {{ place: string, amount: number | "all", nonce: number }} payment nonce is the next one of the chain
- * @param {Limit[]} limits
+ * @param {Limit[]} limits the first one says how much "all" is
  */
 export function checkLimits({ place, amount, nonce }, limits) {
   const pooled = payments.value
     .filter(({ state, pending }) => state === "pooled" && pending.signer && (pending.record.nonce ?? 0) >= nonce)
     .map((p) => p.pending.record);
 
-  for (const { text, tokens, isUsedBy } of limits) {
-    const used = sum(pooled.filter(isUsedBy), (record) => ("amount" in record ? record.amount : tokens));
-    const most = Math.max(0, tokens - used);
+  /** @param {Limit} limit */
+  const leftOf = ({ tokens, isUsedBy }) => {
+    const used = sum(pooled.filter(isUsedBy), (record) => ("amount" in record ? record.amount : Infinity)); // or all
+    return Math.max(0, tokens - used);
+  };
 
-    if (amount === "all" ? most === 0 : amount > most) {
-      showOnlyMessage(place, t(text, { amount: amount === "all" ? t("everything") : amount, most }));
-      return false;
-    }
-  }
+  const wanted = amount === "all" ? Math.max(1, leftOf(limits[0])) : amount;
+  const exceeded = limits.find((limit) => wanted > leftOf(limit));
+  if (exceeded) showOnlyMessage(place, t(exceeded.textKey, { amount: wanted, most: leftOf(exceeded) }));
 
-  return true;
+  return !exceeded;
 }

@@ -122,7 +122,7 @@ function Transfer(funds) {
           </label>`}
         <label>
           ${t("amount")}
-          <input name="amount" type="number" inputmode="numeric" min=${least} max=${balance} required=${least > 0} />
+          <input name="amount" type="number" inputmode="numeric" min=${least} required=${least > 0} />
         </label>
         <${PayButton} place="send" isPrimary disabled=${balance < least}>${t("send")}<//>
         <${Unconfirmed} place="send" />
