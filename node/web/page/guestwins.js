@@ -109,9 +109,11 @@ function Beginning() {
   // A new restart replaces the last one, so it must not be one slip away from that result. The switch comes first, and so
   // stays under the pointer when that button appears.
   const last = restart.value;
+  const switchLabel = last && t(last.isApplied ? "countAllDraws" : "countFrom", { height: number(last.from) });
+
   return html`
     <div class="actions">
-      ${last && button(t(last.isApplied ? "countAllDraws" : "countFrom", { height: number(last.from) }), toggleRestart)}
+      ${switchLabel && button(switchLabel, toggleRestart)}
       ${!hasEnded && !last?.isApplied && button(t("countFromNow"), countFromNow)}
       ${hasEnded && button(t("beginResult"), beginResult)}
     </div>`;

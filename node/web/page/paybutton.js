@@ -32,6 +32,7 @@ export function Unconfirmed({ place }) {
   return html`
     <div class="unconfirmed" role="status">
       ${line("unconfirmed", onTheirWay)}${line("unconfirmedUnknown", unknown)}${line("unconfirmedMissing", missing)}
-      ${missing.length > 0 && html`<button type="button" class="button" onClick=${sendAgain}>${t("sendAgain")}</button>`}
+      ${missing.length > 0 && html`
+        <button type="button" class="button" onClick=${sendAgain}>${t("sendAgain")}</button>`}
     </div>`;
 }

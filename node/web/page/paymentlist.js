@@ -7,7 +7,8 @@ import { computed, signal } from "./vendor.js";
  * @typedef {object} StoredPayment
  * @property {Pending} pending
  * @property {number} time orders the list
- * @property {{ state: "committed" | "dropped", reason?: string, reasonCode?: string }} [outcome] absent until it is final
+ * @property {{ state: "committed" | "dropped", reason?: string, reasonCode?: string }} [outcome]
+ *   absent until it is final
  */
 
 const prefix = "posnet/payment/";
