@@ -106,8 +106,8 @@ function Beginning() {
   /** @type {(label: string, action: () => void) => unknown} */
   const button = (label, action) => html`<button class="button" onClick=${action}>${label}</button>`;
 
-  // A new restart replaces the last one, so it must not be one slip away from that result. The switch comes first, and so
-  // stays under the pointer when that button appears.
+  // A new restart replaces the last one, so it must not be one slip away from that result. The switch comes first,
+  // and so stays under the pointer when that button appears.
   const last = restart.value;
   const switchLabel = last && t(last.isApplied ? "countAllDraws" : "countFrom", { height: number(last.from) });
 
