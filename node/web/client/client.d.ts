@@ -78,7 +78,7 @@ export interface Progress {
 /** After dropped, it is safe to pay again. After unknown it is not: pass pending to resolve. */
 export type Outcome =
   | { state: "committed"; id: string; height: number; index: number }
-  | { state: "dropped"; id?: string; reason: string; reasonCode?: "NonceConflict" }
+  | { state: "dropped"; id?: string; reason: string; reasonCode?: string }
   | { state: "unknown"; id: string; reason: string; pending: Pending; reset?: boolean };
 
 /** A node has accepted the record. Until resolve gets pending, nothing sends it again if the pools lose it. */

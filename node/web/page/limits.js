@@ -23,6 +23,12 @@ const isRecordFor = (type, validator) => (record) =>
 /** @param {SignedRecord} record */
 const spends = (record) => ("receiver" in record ? record.receiver !== record.sender : record.type === "delegate");
 
+/**
+ * An undelegation of all tokens has no amount.
+ * @param {{ type?: string, amount?: number }} record
+ */
+const tokensOf = ({ amount }) => amount ?? Infinity;
+
 /** @type {(balance: number) => Limit} */
 export const balanceLimit = (balance) => ({ textKey: "tooFewTokens", tokens: balance, isUsedBy: spends });
 
@@ -58,7 +64,7 @@ export function checkLimits({ place, amount, nonce }, limits) {
 
   /** @param {Limit} limit */
   const leftOf = ({ tokens, isUsedBy }) => {
-    const used = sum(pooled.filter(isUsedBy), (record) => ("amount" in record ? record.amount : Infinity)); // or all
+    const used = sum(pooled.filter(isUsedBy), tokensOf);
     return Math.max(0, tokens - used);
   };
 
