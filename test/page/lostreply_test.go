@@ -79,6 +79,11 @@ func TestCorrectionAfterALostResponseIsNotIgnoredSilently(t *testing.T) {
 		const showsFirstEntry = `/13.*71/.test(document.querySelector("main [role=alert]")?.innerText)`
 		p.await(fmt.Sprintf("after %+v, the page reports what counts", tt), fmt.Sprint(showsFirstEntry, " === ", tt.isRefused))
 
+		p.fill("bpm", "90")
+		p.click("Change")
+		p.awaitText("your heart rate, 90")
+		p.await("the note is gone", `!document.querySelector("main [role=alert]")`)
+
 		p.click("Leave the draw")
 		d.awaitGuests(0)
 	}
