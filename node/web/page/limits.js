@@ -1,6 +1,6 @@
 // What the wallet checks before it signs. A node reports these limits only with a later block, and only in English.
 import { payments, showOnlyMessage } from "./payments.js";
-import { t } from "./text.js";
+import { number, t } from "./text.js";
 import { sum } from "./ui.js";
 
 /** @import { Delegation, Pending } from "./client.js" */
@@ -70,7 +70,7 @@ export function checkLimits({ place, amount, nonce }, limits) {
 
   const wanted = amount === "all" ? Math.max(1, leftOf(limits[0])) : amount;
   const exceeded = limits.find((limit) => wanted > leftOf(limit));
-  if (exceeded) showOnlyMessage(place, t(exceeded.textKey, { amount: wanted, most: leftOf(exceeded) }));
+  if (exceeded) showOnlyMessage(place, t(exceeded.textKey, { amount: wanted, most: number(leftOf(exceeded)) }));
 
   return !exceeded;
 }
