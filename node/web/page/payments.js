@@ -44,7 +44,7 @@ export const messages = signal(/** @type {Record<string, unknown>} */ ({}));
 export const waiting = signal(/** @type {Record<string, boolean>} */ ({}));
 
 /** @type {(place: string, value: unknown) => void} */
-export const showMessage = (place, value) => {
+const showMessage = (place, value) => {
   messages.value = { ...messages.value, [place]: value };
 };
 
